@@ -32,7 +32,7 @@ import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.replication.Order;
 
 /// Answers requests on the control socket. Decisions such as a switchover go through the core. Thread-safe.
-final class ControlHandler implements ControlServer.Desk, EffectRouter.Operators {
+final class ControlHandler implements ControlServer.Handler, EffectRouter.Operators {
     /// How long an operator waits for the core's answer to a switchover.
     private static final Duration OPERATOR_TIMEOUT = Duration.ofSeconds(45);
 
@@ -44,13 +44,13 @@ final class ControlHandler implements ControlServer.Desk, EffectRouter.Operators
     /// refused at once.
     static final int NOTICES_WAITING_MAX = 16;
 
-    private final Office office;
+    private final Services services;
     private final Map<Long, CompletableFuture<ControlAnswer>> waiting = new ConcurrentHashMap<>();
     private final AtomicLong lastClient = new AtomicLong();
     private final AtomicInteger noticesWaiting = new AtomicInteger();
 
     /// The parts of the daemon that the handler needs.
-    interface Office {
+    interface Services {
         CompletableFuture<String> statusJson();
 
         boolean offer(Event event);
@@ -86,22 +86,22 @@ final class ControlHandler implements ControlServer.Desk, EffectRouter.Operators
         CompletionStage<ControlAnswer> notice(HookNotice notice);
     }
 
-    ControlHandler(Office office) {
-        this.office = office;
+    ControlHandler(Services services) {
+        this.services = services;
     }
 
     @Override
     public CompletionStage<ControlAnswer> answer(ControlRequest request) {
         return switch (request) {
             case ControlRequest.Status _ ->
-                    office.statusJson()
+                    services.statusJson()
                             .thenApply(JsonParser::parseString)
                             .thenApply(ControlAnswer::of);
             case ControlRequest.Stop _ -> {
-                office.stop("an operator asked for it");
+                services.stop("an operator asked for it");
                 yield CompletableFuture.completedFuture(ControlAnswer.done("stopping"));
             }
-            case ControlRequest.Reload _ -> onVirtualThread(office::reload);
+            case ControlRequest.Reload _ -> onVirtualThread(services::reload);
             case ControlRequest.Switchover(OptionalInt to) ->
                     throughCore(client ->
                             new Event.SwitchoverRequested(
@@ -112,12 +112,12 @@ final class ControlHandler implements ControlServer.Desk, EffectRouter.Operators
                     phase == RecoveryPhase.START ? beginRecovery() : recovery(phase, force);
             case ControlRequest.Events _ ->
                     CompletableFuture.completedFuture(ControlAnswer.of(historyJson()));
-            case ControlRequest.BackendErrors _ -> office.backendErrors();
-            case ControlRequest.Explain explain -> onVirtualThread(() -> office.explain(explain));
-            case ControlRequest.Doctor doctor -> onVirtualThread(() -> office.examine(doctor));
+            case ControlRequest.BackendErrors _ -> services.backendErrors();
+            case ControlRequest.Explain explain -> onVirtualThread(() -> services.explain(explain));
+            case ControlRequest.Doctor doctor -> onVirtualThread(() -> services.examine(doctor));
             case ControlRequest.Database(Order order) ->
-                    onVirtualThread(() -> office.database(order));
-            case ControlRequest.Dump _ -> onVirtualThread(office::dump);
+                    onVirtualThread(() -> services.database(order));
+            case ControlRequest.Dump _ -> onVirtualThread(services::dump);
             case ControlRequest.Notify(HookNotice notice) -> notice(notice);
         };
     }
@@ -132,7 +132,7 @@ final class ControlHandler implements ControlServer.Desk, EffectRouter.Operators
 
     @Override
     public Runnable follow(Consumer<JsonObject> follower) {
-        return office.history().follow(entry -> follower.accept(entry.toJson()));
+        return services.history().follow(entry -> follower.accept(entry.toJson()));
     }
 
     @Override
@@ -149,7 +149,7 @@ final class ControlHandler implements ControlServer.Desk, EffectRouter.Operators
                 .thenCompose(begun ->
                         begun.done()
                                 ? onVirtualThread(() ->
-                                                office.unguardedPools()
+                                                services.unguardedPools()
                                                         .map(ControlAnswer::failed)
                                                         .orElse(begun))
                                         .thenCompose(this::endIfFailed)
@@ -165,7 +165,7 @@ final class ControlHandler implements ControlServer.Desk, EffectRouter.Operators
     /// The clients of the other nodes also get `recovery_timeout` to disconnect, so the answer may take that much
     /// longer.
     private CompletionStage<ControlAnswer> recovery(RecoveryPhase phase, boolean force) {
-        Duration patience = office.recoveryTimeout();
+        Duration patience = services.recoveryTimeout();
         Duration limit = patience.plus(OPERATOR_TIMEOUT);
         return throughCore(
                 client -> new Event.RecoveryRequested(client, phase, force, patience),
@@ -182,7 +182,7 @@ final class ControlHandler implements ControlServer.Desk, EffectRouter.Operators
         long client = lastClient.incrementAndGet();
         CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
         waiting.put(client, answer);
-        if (!office.offer(event.apply(client))) {
+        if (!services.offer(event.apply(client))) {
             waiting.remove(client);
             return CompletableFuture.completedFuture(
                     ControlAnswer.failed("the node is ending or overloaded"));
@@ -205,8 +205,8 @@ final class ControlHandler implements ControlServer.Desk, EffectRouter.Operators
                             NOTICES_WAITING_MAX
                                     + " reports of pgpool are waiting already; see pgwatchdog events"));
         }
-        // A copy, because the time-out must not complete the office's own future.
-        return office.notice(notice)
+        // A copy, because the time-out must not complete the original.
+        return services.notice(notice)
                 .thenApply(Function.identity())
                 .toCompletableFuture()
                 .completeOnTimeout(
@@ -223,7 +223,7 @@ final class ControlHandler implements ControlServer.Desk, EffectRouter.Operators
     private JsonArray historyJson() {
         List<JsonObject> told = new ArrayList<>();
         int bytes = 0;
-        for (HistoryEntry entry : office.history().entries().reversed()) {
+        for (HistoryEntry entry : services.history().entries().reversed()) {
             JsonObject json = entry.toJson();
             bytes += json.toString().getBytes(StandardCharsets.UTF_8).length + 1;
             if (bytes > EVENTS_BYTES_MAX) {

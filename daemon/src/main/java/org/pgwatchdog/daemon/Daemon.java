@@ -28,7 +28,7 @@ import org.pgwatchdog.daemon.bridge.FencedDatabases;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlServer;
 import org.pgwatchdog.daemon.control.ControlSocketPath;
-import org.pgwatchdog.daemon.explain.Retelling;
+import org.pgwatchdog.daemon.explain.ExplanationCache;
 import org.pgwatchdog.daemon.http.HttpEndpoint;
 import org.pgwatchdog.daemon.http.LeaderPort;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
@@ -164,7 +164,7 @@ public final class Daemon {
                 new StatusPages(
                         reports::status,
                         reports::metrics,
-                        new Retelling(nodeHistory::explain),
+                        new ExplanationCache(nodeHistory::explain),
                         nodeHistory.history()::entries);
         this.listeners =
                 NodeListeners.of(

@@ -20,7 +20,7 @@ import org.pgwatchdog.daemon.loop.Core;
 import org.pgwatchdog.daemon.loop.CoreLoop;
 import org.pgwatchdog.daemon.loop.FlightOrigin;
 import org.pgwatchdog.daemon.loop.FlightRecorder;
-import org.pgwatchdog.daemon.peer.Asides;
+import org.pgwatchdog.daemon.peer.PacketMetadata;
 import org.pgwatchdog.daemon.peer.PeerMesh;
 import org.pgwatchdog.daemon.peer.PeerOrders;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
@@ -67,10 +67,10 @@ final class ModernStack implements ProtocolStack {
                         parts.peerLoop(),
                         settings.cluster(),
                         new PeerMessageCodec(authentication),
-                        new PeerMesh.House(
+                        new PeerMesh.Callbacks(
                                 this::offer,
                                 parts.onFault(),
-                                new PacketMetadata(
+                                new OwnMetadata(
                                         parts.nodeHistory().clock(),
                                         parts.peerReports(),
                                         parts.pools()),
@@ -219,9 +219,8 @@ final class ModernStack implements ProtocolStack {
 
     /// The additional fields of packets between pgwatchdog nodes: send times, whether the sender reaches the virtual IP,
     /// and whether its pgpool runs.
-    private record PacketMetadata(
-            HybridClock clock, PeerVipReports peerReports, PeerPoolReports pools)
-            implements Asides {
+    private record OwnMetadata(HybridClock clock, PeerVipReports peerReports, PeerPoolReports pools)
+            implements PacketMetadata {
         @Override
         public PeerAside next() {
             return new PeerAside(Optional.of(clock.next()), peerReports.said());

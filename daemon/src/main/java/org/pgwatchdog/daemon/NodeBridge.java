@@ -37,7 +37,7 @@ final class NodeBridge implements AutoCloseable {
             WatchdogSettings settings,
             RunOptions options,
             BridgedPool.Node node,
-            ControlServer.Desk controlHandler) {
+            ControlServer.Handler controlHandler) {
         boolean off = settings.bridge().mode() == BridgeSettings.Mode.OFF;
         DatabaseDriver.Secrets secrets =
                 new DatabaseDriver.Secrets(options.keyFile(), options.pcpPassfile());

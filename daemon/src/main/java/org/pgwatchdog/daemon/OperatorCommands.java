@@ -16,7 +16,7 @@ import org.pgwatchdog.replication.Order;
 
 /// Carries out the commands of operators and of pgpool's hooks. It gets each part of the daemon only when a command
 /// needs it, because the control socket is created before the other parts.
-final class OperatorCommands implements ControlHandler.Office, BridgedPool.Orders {
+final class OperatorCommands implements ControlHandler.Services, BridgedPool.Orders {
     private final Daemon daemon;
 
     OperatorCommands(Daemon daemon) {

@@ -12,15 +12,15 @@ import java.util.function.Supplier;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.daemon.control.ControlRequest;
-import org.pgwatchdog.daemon.explain.Retelling;
+import org.pgwatchdog.daemon.explain.ExplanationCache;
 import org.pgwatchdog.daemon.http.HttpAnswer;
 import org.pgwatchdog.daemon.http.HttpFeed;
 import org.pgwatchdog.daemon.http.HttpPage;
 import org.pgwatchdog.daemon.http.PageFile;
-import org.pgwatchdog.daemon.status.Essence;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.daemon.status.LastDay;
 import org.pgwatchdog.daemon.status.MetricsFormat;
+import org.pgwatchdog.daemon.status.StableStatus;
 import org.pgwatchdog.daemon.status.StatusDocument;
 
 /// The pages of the HTTP endpoint. Users' monitoring relies on their paths and formats.
@@ -32,7 +32,7 @@ import org.pgwatchdog.daemon.status.StatusDocument;
 record StatusPages(
         Supplier<CompletableFuture<StatusDocument>> status,
         BiFunction<MetricsFormat, StatusDocument, String> metrics,
-        Retelling takeovers,
+        ExplanationCache takeovers,
         Supplier<List<HistoryEntry>> facts) {
     /// Number of takeovers with a page of their own, counted from the last one.
     private static final int TAKEOVERS_TOLD = 10;
@@ -68,7 +68,7 @@ record StatusPages(
     /// The same JSON as `pgwatchdog explain --json`.
     private CompletionStage<HttpAnswer> told(ControlRequest.Explain request) {
         return takeovers
-                .tell(request)
+                .get(request)
                 .thenApply(answer ->
                         answer.done()
                                 ? HttpAnswer.json(answer.data().toString())
@@ -82,7 +82,8 @@ record StatusPages(
                 () ->
                         status.get()
                                 .thenApply(StatusDocument::toJson)
-                                .thenApply(json -> new HttpFeed.Moment(Essence.of(json), json)));
+                                .thenApply(
+                                        json -> new HttpFeed.Moment(StableStatus.of(json), json)));
     }
 
     private CompletionStage<HttpAnswer> with(Function<StatusDocument, HttpAnswer> answer) {

@@ -38,7 +38,7 @@ class ControlHandlerTest {
     private final List<HookNotice> noticed = new ArrayList<>();
     private final List<CompletableFuture<ControlAnswer>> answers = new ArrayList<>();
     private final EventHistory history = new EventHistory(InstantSource.system());
-    private final ControlHandler controlHandler = new ControlHandler(new BusyOffice());
+    private final ControlHandler controlHandler = new ControlHandler(new BusyServices());
 
     @Test
     void noticeReachesTheOfficeAndItsAnswerComesBack() {
@@ -101,7 +101,7 @@ class ControlHandlerTest {
     }
 
     /// Works on notices until the test lets it.
-    private final class BusyOffice implements ControlHandler.Office {
+    private final class BusyServices implements ControlHandler.Services {
         @Override
         public CompletionStage<ControlAnswer> notice(HookNotice notice) {
             noticed.add(notice);

@@ -76,7 +76,7 @@ class NotifyCommandTest {
                         group.next(),
                         socket,
                         Optional.empty(),
-                        new ControlServer.Desk() {
+                        new ControlServer.Handler() {
                             @Override
                             public CompletionStage<ControlAnswer> answer(ControlRequest request) {
                                 asked.add(request);

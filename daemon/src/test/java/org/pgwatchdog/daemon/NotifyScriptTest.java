@@ -65,8 +65,8 @@ class NotifyScriptTest {
     void start() throws IOException {
         socket = ControlSocketPath.of(directory, 9000);
         path = ControlSocketPath.noticeBox(socket);
-        ControlServer.Desk controlHandler =
-                new ControlServer.Desk() {
+        ControlServer.Handler controlHandler =
+                new ControlServer.Handler() {
                     @Override
                     public CompletionStage<ControlAnswer> answer(ControlRequest request) {
                         asked.add(request);

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
-import org.pgwatchdog.daemon.explain.Retelling;
+import org.pgwatchdog.daemon.explain.ExplanationCache;
 import org.pgwatchdog.daemon.http.HttpAnswer;
 import org.pgwatchdog.daemon.http.HttpPage;
 
@@ -22,7 +22,7 @@ class StatusPagesTest {
             new StatusPages(
                             () -> new CompletableFuture<>(),
                             (_, _) -> "",
-                            new Retelling(this::explained),
+                            new ExplanationCache(this::explained),
                             List::of)
                     .byPath();
 

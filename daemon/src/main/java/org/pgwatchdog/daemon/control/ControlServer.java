@@ -50,12 +50,12 @@ public final class ControlServer implements AutoCloseable {
     private final EventLoop loop;
     private final Path socket;
     private final Optional<String> group;
-    private final Desk controlHandler;
+    private final Handler controlHandler;
     private @Nullable Channel listener;
     private int connections;
 
     /// Answers the requests.
-    public interface Desk {
+    public interface Handler {
         CompletionStage<ControlAnswer> answer(ControlRequest request);
 
         /// Calls `follower` for each new event until the returned action is run.
@@ -63,7 +63,8 @@ public final class ControlServer implements AutoCloseable {
     }
 
     /// @param group a group that may use the socket besides this process's user
-    public ControlServer(EventLoop loop, Path socket, Optional<String> group, Desk controlHandler) {
+    public ControlServer(
+            EventLoop loop, Path socket, Optional<String> group, Handler controlHandler) {
         this.loop = loop;
         this.socket = socket;
         this.group = group;

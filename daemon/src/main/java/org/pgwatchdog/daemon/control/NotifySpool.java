@@ -53,7 +53,7 @@ public final class NotifySpool implements AutoCloseable {
 
     private final Path path;
     private final Optional<String> group;
-    private final ControlServer.Desk controlHandler;
+    private final ControlServer.Handler controlHandler;
     private final Thread thread;
     private final Set<String> taken = ConcurrentHashMap.newKeySet();
     private final RepeatLimit complaints = new RepeatLimit(1, COMPLAINT_PAUSE);
@@ -62,7 +62,7 @@ public final class NotifySpool implements AutoCloseable {
     ///
     /// @param socket the control socket; the directory is created beside it
     /// @param group a group that may use the directory besides this process's user
-    public NotifySpool(Path socket, Optional<String> group, ControlServer.Desk controlHandler) {
+    public NotifySpool(Path socket, Optional<String> group, ControlServer.Handler controlHandler) {
         this.path = ControlSocketPath.noticeBox(socket);
         this.group = group;
         this.controlHandler = controlHandler;

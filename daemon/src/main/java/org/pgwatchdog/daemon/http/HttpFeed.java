@@ -10,7 +10,7 @@ public interface HttpFeed {
 
     /// The current content.
     ///
-    /// @param essence the part whose change is sent to open pages; without values that change constantly
+    /// @param stable the part whose change is sent to open pages; without values that change constantly
     /// @param text the content, one line
-    record Moment(String essence, String text) {}
+    record Moment(String stable, String text) {}
 }

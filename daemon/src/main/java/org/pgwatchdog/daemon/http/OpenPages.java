@@ -80,7 +80,7 @@ final class OpenPages {
                         (moment, failure) -> {
                             looking = false;
                             if (failure == null) {
-                                tell(moment.essence(), "data: " + moment.text());
+                                tell(moment.stable(), "data: " + moment.text());
                             } else {
                                 LOG.debug("open pages are told nothing", failure);
                                 tell("", "event: trouble\ndata: the core does not answer");
@@ -89,12 +89,12 @@ final class OpenPages {
                         loop);
     }
 
-    private void tell(String essence, String event) {
+    private void tell(String stable, String event) {
         quiet++;
-        if (essence.equals(told) && quiet < QUIET_LOOKS_MAX) {
+        if (stable.equals(told) && quiet < QUIET_LOOKS_MAX) {
             return;
         }
-        told = essence;
+        told = stable;
         quiet = 0;
         byte[] bytes = (event + "\n\n").getBytes(StandardCharsets.UTF_8);
         for (Channel page : List.copyOf(pages)) {

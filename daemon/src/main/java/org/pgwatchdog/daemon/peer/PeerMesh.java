@@ -58,7 +58,7 @@ public final class PeerMesh implements AutoCloseable, PeerOrders, PeerConnection
     private final EventLoop loop;
     private final SafeExecutor guarded;
     private final PeerDialer dialer;
-    private final House house;
+    private final Callbacks callbacks;
     private final PeerRpc historyRpc;
     private final PeerRpc orderRpc;
     private final Map<NodeId, PeerLink> links = new TreeMap<>();
@@ -73,22 +73,23 @@ public final class PeerMesh implements AutoCloseable, PeerOrders, PeerConnection
     private volatile BiFunction<NodeId, byte[], byte[]> replies = (_, _) -> new byte[0];
     private boolean closing;
 
-    /// The node that the mesh belongs to.
+    /// How the mesh reaches the rest of its node.
     ///
     /// @param events where events go; false means that it was turned away
     /// @param faults told when a message cannot be encoded, which is a bug of ours
-    /// @param asides what goes along with the messages
+    /// @param metadata what goes along with the messages
     /// @param historyProvider answers peers that ask for this node's history
-    public record House(
+    public record Callbacks(
             Predicate<Event> events,
             Consumer<Throwable> faults,
-            Asides asides,
+            PacketMetadata metadata,
             HistoryProvider historyProvider) {}
 
     /// @param loop the event loop that owns everything here; the caller ends it after [#close]
-    public PeerMesh(EventLoop loop, WatchdogConfig config, PeerMessageCodec codec, House house) {
+    public PeerMesh(
+            EventLoop loop, WatchdogConfig config, PeerMessageCodec codec, Callbacks callbacks) {
         this.loop = loop;
-        this.guarded = new SafeExecutor(loop, house.faults());
+        this.guarded = new SafeExecutor(loop, callbacks.faults());
         this.dialer =
                 new PeerDialer(
                         loop,
@@ -96,7 +97,7 @@ public final class PeerMesh implements AutoCloseable, PeerOrders, PeerConnection
                         host -> HostNames.resolve(host, RESOLVE_TIMEOUT),
                         peer -> new PeerConnection(LinkSide.OUTBOUND, peer, this));
         this.codec = codec;
-        this.house = house;
+        this.callbacks = callbacks;
         this.handshake = new InboundHandshake(config, repeats);
         PeerRpc.Post post =
                 (to, packet, undelivered) -> link(to).send(packet, (_, _) -> undelivered.run());
@@ -104,7 +105,7 @@ public final class PeerMesh implements AutoCloseable, PeerOrders, PeerConnection
                 new PeerRpc(
                         loop,
                         PeerRpc.Kind.HISTORY,
-                        (_, question) -> house.historyProvider().answer(question),
+                        (_, question) -> callbacks.historyProvider().answer(question),
                         post);
         this.orderRpc =
                 new PeerRpc(
@@ -305,9 +306,9 @@ public final class PeerMesh implements AutoCloseable, PeerOrders, PeerConnection
 
     private PeerPacket encode(PeerLink link, int commandId, PeerMessage message) {
         boolean may = link.isStamped() || !(message instanceof PeerMessage.Plain);
-        PeerAside aside = may ? house.asides().next() : PeerAside.NONE;
+        PeerAside aside = may ? callbacks.metadata().next() : PeerAside.NONE;
         PeerAside whole = places.next(message).map(aside::placed).orElse(aside);
-        return codec.encode(commandId, message, whole, house.asides().pgpoolUp());
+        return codec.encode(commandId, message, whole, callbacks.metadata().pgpoolUp());
     }
 
     private void deliver(PeerConnection connection, NodeId peer, PeerPacket packet) {
@@ -318,7 +319,7 @@ public final class PeerMesh implements AutoCloseable, PeerOrders, PeerConnection
         heard(peer, opened);
         PeerMessage message = link(peer).news().inOrder(opened.message(), opened.aside().place());
         Event event = new Event.MessageReceived(peer, packet.commandId(), message);
-        if (!house.events().test(event)) {
+        if (!callbacks.events().test(event)) {
             connection.close("this node cannot keep up with its events");
         }
     }
@@ -350,12 +351,12 @@ public final class PeerMesh implements AutoCloseable, PeerOrders, PeerConnection
         if (opened.aside().stamp().isPresent()) {
             link(peer).stamped();
         }
-        house.asides().heard(peer, opened.message(), opened.aside());
+        callbacks.metadata().heard(peer, opened.message(), opened.aside());
         boolean saysOfPgpool =
                 opened.message() instanceof PeerMessage.AddNode
                         || opened.message() instanceof PeerMessage.NodeInformation;
         if (saysOfPgpool && !link(peer).news().isOvertaken(opened.aside().place())) {
-            house.asides().heardOfPgpool(peer, opened.pgpoolUp());
+            callbacks.metadata().heardOfPgpool(peer, opened.pgpoolUp());
         }
     }
 
@@ -446,7 +447,7 @@ public final class PeerMesh implements AutoCloseable, PeerOrders, PeerConnection
     }
 
     private void tell(Event event) {
-        if (!house.events().test(event)) {
+        if (!callbacks.events().test(event)) {
             LOG.debug("nobody takes {}", event);
         }
     }

@@ -95,7 +95,7 @@ class SwitchoverCommandTest {
     }
 
     /// Leads until it is asked to hand over to node 1.
-    private static final class Node implements ControlServer.Desk {
+    private static final class Node implements ControlServer.Handler {
         private volatile boolean handedOver;
         private volatile String story = "";
 

@@ -139,7 +139,7 @@ class VipCommandTest {
     }
 
     /// A daemon that only tells its state.
-    private static final class FakeDaemon implements AutoCloseable, ControlServer.Desk {
+    private static final class FakeDaemon implements AutoCloseable, ControlServer.Handler {
         private final MultiThreadIoEventLoopGroup group =
                 new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
         private final ControlServer server;

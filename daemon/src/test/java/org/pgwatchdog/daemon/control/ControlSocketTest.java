@@ -54,7 +54,7 @@ class ControlSocketTest {
 
     private final MultiThreadIoEventLoopGroup group =
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    private final RecordingDesk controlHandler = new RecordingDesk();
+    private final RecordingHandler controlHandler = new RecordingHandler();
     private Path socket;
     private ControlServer server;
 
@@ -138,7 +138,7 @@ class ControlSocketTest {
     }
 
     @Test
-    void failedDeskIsAFailedAnswer() throws IOException {
+    void failedHandlerIsAFailedAnswer() throws IOException {
         controlHandler.fails = true;
         ControlAnswer answer = ControlClient.exchange(socket, new ControlRequest.Status(), LIMIT);
         assertThat(answer.done()).isFalse();
@@ -247,7 +247,7 @@ class ControlSocketTest {
         }
     }
 
-    private static final class RecordingDesk implements ControlServer.Desk {
+    private static final class RecordingHandler implements ControlServer.Handler {
         final List<ControlRequest> asked = new CopyOnWriteArrayList<>();
         final List<Consumer<JsonObject>> followers = new CopyOnWriteArrayList<>();
         final JsonObject data = new JsonObject();

@@ -80,7 +80,7 @@ class NotifySpoolTest {
     }
 
     @Test
-    void failedDeskIsAFailedAnswer() throws IOException {
+    void failedHandlerIsAFailedAnswer() throws IOException {
         answer = CompletableFuture.failedStage(new IllegalStateException("broken"));
         put("12", "failover\n--node\n1\n");
 
@@ -287,7 +287,7 @@ class NotifySpoolTest {
         return new NotifySpool(
                 directory.resolve(".s.PGWATCHDOG.9000"),
                 group,
-                new ControlServer.Desk() {
+                new ControlServer.Handler() {
                     @Override
                     public CompletionStage<ControlAnswer> answer(ControlRequest request) {
                         asked.add(request);

@@ -99,8 +99,8 @@ class OpenPagesTest {
         return present;
     }
 
-    private static CompletionStage<HttpFeed.Moment> moment(String essence, String text) {
-        return CompletableFuture.completedStage(new HttpFeed.Moment(essence, text));
+    private static CompletionStage<HttpFeed.Moment> moment(String stable, String text) {
+        return CompletableFuture.completedStage(new HttpFeed.Moment(stable, text));
     }
 
     private EmbeddedChannel opened() {

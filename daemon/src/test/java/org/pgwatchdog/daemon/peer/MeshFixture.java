@@ -116,14 +116,14 @@ class MeshFixture {
                             group.next(),
                             Samples.config(id, ports),
                             codec(key),
-                            new PeerMesh.House(
+                            new PeerMesh.Callbacks(
                                     this::take,
                                     faults::add,
                                     new Stamps(),
                                     question -> historyProvider.answer(question)));
         }
 
-        private final class Stamps implements Asides {
+        private final class Stamps implements PacketMetadata {
             @Override
             public PeerAside next() {
                 return PeerAside.at(clock.next());

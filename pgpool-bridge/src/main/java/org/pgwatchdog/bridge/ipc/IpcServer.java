@@ -138,7 +138,7 @@ public final class IpcServer implements AutoCloseable {
     }
 
     /// Handles the requests of the sessions on the event loop.
-    private final class FrontDesk implements IpcSession.Desk {
+    private final class SessionListener implements IpcSession.Listener {
         @Override
         public void requested(IpcSession session, IpcFrame frame) {
             Optional<String> refusal = authentication.refusal(frame);
@@ -183,7 +183,10 @@ public final class IpcServer implements AutoCloseable {
         protected void initChannel(Channel channel) {
             IpcSession session =
                     new IpcSession(
-                            channel, lastClient.incrementAndGet(), new FrontDesk(), requestTime);
+                            channel,
+                            lastClient.incrementAndGet(),
+                            new SessionListener(),
+                            requestTime);
             channel.pipeline().addLast(new IpcFrameDecoder(), new IpcFrameEncoder(), session);
             if (connected.size() >= IpcLimits.CLIENTS_MAX) {
                 LOG.warn("too many local clients limit={}", IpcLimits.CLIENTS_MAX);

@@ -20,7 +20,7 @@ final class IpcSession extends SimpleChannelInboundHandler<IpcFrame> {
     private static final Logger LOG = LoggerFactory.getLogger(IpcSession.class);
 
     /// Receives the events of a session.
-    interface Desk {
+    interface Listener {
         void requested(IpcSession session, IpcFrame request);
 
         void unreadable(IpcSession session);
@@ -30,7 +30,7 @@ final class IpcSession extends SimpleChannelInboundHandler<IpcFrame> {
 
     private final Channel channel;
     private final long client;
-    private final Desk desk;
+    private final Listener listener;
     private final Duration requestTime;
     private boolean asked;
 
@@ -38,10 +38,10 @@ final class IpcSession extends SimpleChannelInboundHandler<IpcFrame> {
     ///
     /// @param client identifies the connection; never reused
     /// @param requestTime how long the request may take
-    IpcSession(Channel channel, long client, Desk desk, Duration requestTime) {
+    IpcSession(Channel channel, long client, Listener listener, Duration requestTime) {
         this.channel = channel;
         this.client = client;
-        this.desk = desk;
+        this.listener = listener;
         this.requestTime = requestTime;
     }
 
@@ -77,12 +77,12 @@ final class IpcSession extends SimpleChannelInboundHandler<IpcFrame> {
         }
         asked = true;
         closeAfter(IpcLimits.REPLY_TIME_MAX, "no reply came");
-        desk.requested(this, request);
+        listener.requested(this, request);
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        desk.left(this);
+        listener.left(this);
     }
 
     /// Reports a frame that is too long to the client. Any other error counts as a broken connection.
@@ -91,7 +91,7 @@ final class IpcSession extends SimpleChannelInboundHandler<IpcFrame> {
         LOG.debug("local client failed client={} reason={}", client, cause.getMessage());
         if (cause instanceof DecoderException && !asked) {
             asked = true;
-            desk.unreadable(this);
+            listener.unreadable(this);
         } else {
             quietly(context.close());
         }

@@ -14,7 +14,8 @@ import org.pgwatchdog.core.model.VoteRecord;
 public record BookMark(long term, long number, NodeId writer, Optional<FailoverOperation> begun) {
     public BookMark {
         if (term < 1 || term > VoteRecord.TERM_MAX || number < 1) {
-            throw new IllegalArgumentException("word " + number + " of term " + term);
+            throw new IllegalArgumentException(
+                    "no such version of a backend status: number " + number + " of term " + term);
         }
     }
 

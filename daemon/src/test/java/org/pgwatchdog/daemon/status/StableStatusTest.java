@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class EssenceTest {
+class StableStatusTest {
     private static final String STATUS =
             "{\"at\":\"12:00\",\"leader\":{\"id\":1,\"since\":\"11:00\"},\"nodes\":[{\"id\":1,\"name\":\"a\","
                     + "\"heardMs\":400,\"lastHeardMs\":83100,\"suspicion\":{\"suspected\":false,\"phi\":0.1}}]}";
@@ -24,7 +24,7 @@ class EssenceTest {
         "\"suspected\":false, \"suspected\":true, true",
     })
     void timesThatTickAreNoNews(String old, String changed, boolean news) {
-        assertThat(!Essence.of(STATUS.replace(old, changed)).equals(Essence.of(STATUS)))
+        assertThat(!StableStatus.of(STATUS.replace(old, changed)).equals(StableStatus.of(STATUS)))
                 .isEqualTo(news);
     }
 }

@@ -11,44 +11,44 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 
 /// A cache of explanations for the status page. However many pages are open, the nodes are asked only one question at a
-/// time, and answers are reused for [#RETOLD]. Thread-safe, never blocks.
-public final class Retelling {
+/// time, and answers are reused for [#LIFETIME]. Thread-safe, never blocks.
+public final class ExplanationCache {
     /// How long an explanation is cached for the status page.
-    static final Duration RETOLD = Duration.ofSeconds(5);
+    static final Duration LIFETIME = Duration.ofSeconds(5);
 
-    private static final long KEPT_NANOS = RETOLD.toNanos();
+    private static final long KEPT_NANOS = LIFETIME.toNanos();
 
     private final Function<ControlRequest.Explain, ControlAnswer> explain;
     private final LongSupplier nanos;
-    private final Map<ControlRequest.Explain, Told> told = new HashMap<>();
+    private final Map<ControlRequest.Explain, Entry> entries = new HashMap<>();
     private final ReentrantLock asking = new ReentrantLock();
 
     /// A cached answer, possibly not complete yet.
-    private record Told(CompletableFuture<ControlAnswer> answer, long atNanos) {}
+    private record Entry(CompletableFuture<ControlAnswer> answer, long atNanos) {}
 
     /// @param explain asks the nodes; blocks
-    public Retelling(Function<ControlRequest.Explain, ControlAnswer> explain) {
+    public ExplanationCache(Function<ControlRequest.Explain, ControlAnswer> explain) {
         this(explain, System::nanoTime);
     }
 
     /// @param nanos a monotonic clock
-    Retelling(Function<ControlRequest.Explain, ControlAnswer> explain, LongSupplier nanos) {
+    ExplanationCache(Function<ControlRequest.Explain, ControlAnswer> explain, LongSupplier nanos) {
         this.explain = explain;
         this.nanos = nanos;
     }
 
     /// The answer to one request. Reuses an earlier one that is still in progress, or was requested at most
-    /// [#RETOLD] ago.
-    public synchronized CompletableFuture<ControlAnswer> tell(ControlRequest.Explain request) {
+    /// [#LIFETIME] ago.
+    public synchronized CompletableFuture<ControlAnswer> get(ControlRequest.Explain request) {
         long now = nanos.getAsLong();
-        told.values().removeIf(one -> one.answer().isDone() && now - one.atNanos() > KEPT_NANOS);
-        return told.computeIfAbsent(request, _ -> new Told(ask(request), now)).answer().copy();
+        entries.values().removeIf(one -> one.answer().isDone() && now - one.atNanos() > KEPT_NANOS);
+        return entries.computeIfAbsent(request, _ -> new Entry(ask(request), now)).answer().copy();
     }
 
     private CompletableFuture<ControlAnswer> ask(ControlRequest.Explain request) {
         CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
         Thread.ofVirtual()
-                .name("retelling")
+                .name("explanation")
                 .start(() -> {
                     asking.lock();
                     try {

@@ -8,7 +8,7 @@ import java.util.Set;
 
 /// The part of a status document whose change is worth an update for open pages: everything except times and
 /// measurements, which change constantly.
-public final class Essence {
+public final class StableStatus {
     /// Shorter silence is normal between heartbeats and not reported as a change.
     static final long SILENCE_MILLIS = 5_000;
 
@@ -27,7 +27,7 @@ public final class Essence {
 
     private static final String HEARD = "heardMs";
 
-    private Essence() {}
+    private StableStatus() {}
 
     /// The document without the changing values, as text to compare.
     ///

@@ -7,7 +7,7 @@ import org.pgwatchdog.core.model.NodeId;
 
 /// What goes along with the messages of the cluster, in both directions, and never reaches the core.
 /// Called on the mesh's event loop; must not block.
-public interface Asides {
+public interface PacketMetadata {
     /// What to say beside the next packet.
     PeerAside next();
 

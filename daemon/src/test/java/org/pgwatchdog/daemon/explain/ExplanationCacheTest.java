@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 
-class RetellingTest {
+class ExplanationCacheTest {
     private static final ControlRequest.Explain LAST = new ControlRequest.Explain(1, false);
 
     private final AtomicLong nanos = new AtomicLong();
@@ -21,29 +21,29 @@ class RetellingTest {
     @Test
     void manyLookersCostTheNodesOneQuestion() {
         CountDownLatch mayAnswer = new CountDownLatch(1);
-        Retelling retelling =
-                new Retelling(
+        ExplanationCache cache =
+                new ExplanationCache(
                         _ -> {
                             await(mayAnswer);
                             return ControlAnswer.done("told " + asked.incrementAndGet());
                         },
                         nanos::get);
         List<CompletableFuture<ControlAnswer>> lookers =
-                IntStream.range(0, 20).mapToObj(_ -> retelling.tell(LAST)).toList();
+                IntStream.range(0, 20).mapToObj(_ -> cache.get(LAST)).toList();
         mayAnswer.countDown();
         assertThat(lookers).allSatisfy(one -> assertThat(one.join().text()).isEqualTo("told 1"));
 
-        nanos.addAndGet(Retelling.RETOLD.toNanos());
-        assertThat(retelling.tell(LAST).join().text()).isEqualTo("told 1");
+        nanos.addAndGet(ExplanationCache.LIFETIME.toNanos());
+        assertThat(cache.get(LAST).join().text()).isEqualTo("told 1");
         nanos.incrementAndGet();
-        assertThat(retelling.tell(LAST).join().text()).isEqualTo("told 2");
+        assertThat(cache.get(LAST).join().text()).isEqualTo("told 2");
     }
 
     @Test
     void nodesAreAskedForOneThingAtATime() {
         AtomicInteger atOnce = new AtomicInteger();
-        Retelling retelling =
-                new Retelling(
+        ExplanationCache cache =
+                new ExplanationCache(
                         request -> {
                             int now = atOnce.incrementAndGet();
                             Thread.yield();
@@ -54,7 +54,7 @@ class RetellingTest {
         assertThat(
                         IntStream.rangeClosed(1, 10)
                                 .mapToObj(number ->
-                                        retelling.tell(new ControlRequest.Explain(number, false)))
+                                        cache.get(new ControlRequest.Explain(number, false)))
                                 .toList())
                 .allSatisfy(one -> assertThat(one.join().text()).isEqualTo("1 at once"));
     }
