@@ -60,7 +60,7 @@ public record HeartbeatSettings(
                 || announcedHost.getBytes(StandardCharsets.UTF_8).length
                         > dialect.hostLengthMax()) {
             throw new IllegalArgumentException(
-                    "the own host name '"
+                    "this node's host name '"
                             + announcedHost
                             + "' must have 1 to "
                             + dialect.hostLengthMax()

@@ -175,7 +175,9 @@ public final class AddressVirtualIp implements VirtualIp {
             return false;
         }
         for (String removed : local.removeEverywhere()) {
-            LOG.warn("the virtual IP was on this host otherwise than configured: {}", removed);
+            LOG.warn(
+                    "the virtual IP was on this host with another interface or prefix length: {}",
+                    removed);
         }
         var wanted =
                 new LocalAddress(

@@ -112,7 +112,7 @@ public final class InterfaceMonitor implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            LOG.warn("the watch of the interfaces ends late: error={}", e.getMessage());
+            LOG.warn("the watch of the interfaces did not stop in time: error={}", e.getMessage());
         }
     }
 
@@ -181,7 +181,7 @@ public final class InterfaceMonitor implements AutoCloseable {
 
     private static void warnPolling(IOException e) {
         LOG.warn(
-                "no notices from the kernel, looking at the interfaces instead: everyMs={} error={}",
+                "no notifications from the kernel, polling the interfaces instead: everyMs={} error={}",
                 VipLimits.INTERFACE_POLL_INTERVAL.toMillis(),
                 e.getMessage());
     }

@@ -81,7 +81,7 @@ final class OwnAddresses {
                 local.add(vip, seconds);
                 local.remove(meanwhile);
                 LOG.info(
-                        "the virtual IP stands behind the host's own addresses again: {}",
+                        "the virtual IP is listed after the host's own addresses again: {}",
                         LocalVip.text(vip, table));
             }
         } catch (IOException e) {
@@ -109,7 +109,7 @@ final class OwnAddresses {
     private void complain(IOException e) {
         if (complained.compareAndSet(false, true)) {
             LOG.warn(
-                    "this host's own addresses may go with the virtual IP if they came after it; set"
+                    "addresses that were added after the virtual IP may be removed with it; set"
                             + " net.ipv4.conf.all.promote_secondaries = 1: error={}",
                     e.getMessage());
         }

@@ -42,7 +42,7 @@ final class BackendDoubts {
                 "backend "
                         + id
                         + switch (failure.kind()) {
-                            case PASSING -> " answers, but takes no sessions yet, or no more: ";
+                            case PASSING -> " answers, but is starting up or shutting down: ";
                             case REFUSES ->
                                     " answers, but refuses the health check's login, which is no reason for a"
                                             + " failover: ";

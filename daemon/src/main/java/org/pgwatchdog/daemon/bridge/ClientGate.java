@@ -149,7 +149,7 @@ public final class ClientGate implements AutoCloseable {
         try {
             worker.execute(work);
         } catch (RejectedExecutionException _) {
-            LOG.debug("clients stay as they are: this node ends");
+            LOG.debug("clients are neither held back nor admitted, because this node is stopping");
         }
     }
 

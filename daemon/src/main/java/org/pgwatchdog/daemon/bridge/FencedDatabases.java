@@ -84,7 +84,7 @@ public final class FencedDatabases implements PrimaryFence.Listener, AutoCloseab
                 guard = PrimaryGuard.start(started, VipGuards.ofThisProcess());
             }
             if (!looked.await(FIRST_LOOK_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("it takes long to find out which databases of this host are primaries");
+                LOG.warn("still checking which databases of this host are primaries");
             }
         } catch (UncheckedIOException e) {
             LOG.error(

@@ -66,7 +66,7 @@ final class PoolOrders {
                     CODE,
                     NoticeLevel.WARN,
                     command.name()
-                            + " is not passed to the local pgpool: set bridge_pcp_user to let it be");
+                            + " is not passed to the local pgpool, because bridge_pcp_user is not set");
             return;
         }
         PcpOutcome<PcpAccepted> outcome = call.on(pcp.get());

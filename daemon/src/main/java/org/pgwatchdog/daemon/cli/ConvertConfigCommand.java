@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Writes a pgpool.conf of Pgpool-II 3.2 to 4.1 in the form of 4.2 and later.",
-            "With --from 4.2 it writes out the defaults of 4.2 that are others since 4.3.",
+            "With --from 4.2 it writes out the defaults of 4.2 that changed in 4.3.",
             "Comments, order and all else stay; each change is a line on standard error.",
             "All nodes must be numbered alike: convert each node's file with that node's own --node-id.",
             "Exit code 0: done, 1: not written, or not usable yet, 2: OLD cannot be converted."
@@ -70,7 +70,7 @@ final class ConvertConfigCommand implements Callable<Integer> {
             paramLabel = "RELEASE",
             description =
                     "The release that OLD was written for, 3.2 to 4.2; default: told by its parameters."
-                            + " Its defaults are written out where they are others now.")
+                            + " Defaults that have changed since are written out.")
     private String release = "";
 
     @Spec private @Nullable CommandSpec spec;

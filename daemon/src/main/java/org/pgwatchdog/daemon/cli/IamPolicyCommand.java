@@ -193,7 +193,7 @@ final class IamPolicyCommand implements Callable<Integer> {
                         account == null ? found.map(Arns::account).orElse(ANY) : account);
         if (where.account().equals(ANY) || where.region().equals(ANY)) {
             comment(
-                    "the instance metadata are not to be had: put "
+                    "the instance metadata are not available: put "
                             + (where.region().equals(ANY) ? "region and account" : "the account")
                             + " in place of '*', or give --region and --account");
         }

@@ -28,7 +28,8 @@ record RunningDaemon(Optional<String> state) {
             ControlAnswer answer =
                     ControlClient.exchange(socket, new ControlRequest.Status(), LIMIT);
             if (!answer.done()) {
-                throw new IOException("the daemon here does not tell its state: " + answer.text());
+                throw new IOException(
+                        "the local daemon does not report its state: " + answer.text());
             }
             JsonObject local = answer.data().getAsJsonObject().getAsJsonObject("local");
             return new RunningDaemon(Optional.of(local.get("state").getAsString()));

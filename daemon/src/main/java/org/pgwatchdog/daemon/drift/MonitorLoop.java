@@ -142,7 +142,8 @@ final class MonitorLoop implements Runnable {
             settledAt = now().plus(SETTLE);
             whenLate = node.stand();
             LOG.warn(
-                    "woken late, nothing is repaired for a while: method={} lateMs={} forMs={}",
+                    "the monitor woke up late, so repairs are suspended for a while: method={}"
+                            + " lateMs={} forMs={}",
                     monitor.method(),
                     took.minus(planned).toMillis(),
                     SETTLE.toMillis());

@@ -49,7 +49,7 @@ final class Announcements {
             case ApiResult.Done<String>(String text) -> texts.put(path, text);
             case ApiResult.Failed<String>(ApiFault fault) -> {
                 if (fault.kind() != FaultKind.NOT_FOUND) {
-                    LOG.debug("not known whether this host is to end: {}", fault.text());
+                    LOG.debug("cannot find out whether AWS will end this host: {}", fault.text());
                     return false;
                 }
                 texts.remove(path);

@@ -63,7 +63,7 @@ public final class OwnFiles {
                 || !Integer.toUnsignedString(owner).equals(self())) {
             throw new IOException(
                     file
-                            + " is no plain file of this daemon's own user; remove it, or set"
+                            + " is not a regular file owned by the daemon's user; remove it, or set"
                             + " state_dir to a directory that only this user may write to");
         }
     }

@@ -99,7 +99,7 @@ public final class CoreLoop<E, F> {
         if (queue.offer(new Happened<>(event))) {
             return true;
         }
-        fault(new IllegalStateException(EVENTS_MAX + " events wait for the core; it stands still"));
+        fault(new IllegalStateException(EVENTS_MAX + " events wait for the core, which is stuck"));
         return false;
     }
 

@@ -103,7 +103,7 @@ final class InboundHandshake {
             return;
         }
         if (heldBack.getAsLong() > 0) {
-            LOG.warn("{} (this goes on since it was last said)", line);
+            LOG.warn("{} (repeated since the last message)", line);
         } else {
             LOG.warn("{}", line);
         }

@@ -148,7 +148,10 @@ final class PeerRpc {
     private void reply(NodeId peer, int id, CompletableFuture<byte[]> answer) {
         answering.merge(peer, -1, Integer::sum);
         if (answer.isCompletedExceptionally()) {
-            LOG.debug("node {} asked for what cannot be told: {}", peer, answer.exceptionNow());
+            LOG.debug(
+                    "node {} asked a question that could not be answered: {}",
+                    peer,
+                    answer.exceptionNow());
             return;
         }
         post.send(peer, new PeerPacket(kind.answer, id, answer.resultNow()), () -> {});

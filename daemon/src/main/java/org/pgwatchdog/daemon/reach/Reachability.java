@@ -100,7 +100,7 @@ public final class Reachability implements AutoCloseable {
         return switch (readings.publicAddress(allocationId, readingLimit)) {
             case ApiResult.Done<String>(String address) -> Optional.of(address);
             case ApiResult.Failed<String>(ApiFault fault) -> {
-                LOG.debug("the Elastic IP is not looked at: {}", fault.text());
+                LOG.debug("the Elastic IP cannot be probed: {}", fault.text());
                 yield Optional.empty();
             }
         };

@@ -126,7 +126,7 @@ final class OwnLines {
                                     key,
                                     value,
                                     "what a missing line means to the native watchdogs of 4.2;"
-                                            + " since 4.3 the default is another",
+                                            + " the default changed in 4.3",
                                     false));
         }
     }

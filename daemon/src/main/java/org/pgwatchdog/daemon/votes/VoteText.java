@@ -47,7 +47,7 @@ final class VoteText {
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
         Matcher form = FORM.matcher(text);
         if (bytes.length != BYTES || !form.matches()) {
-            throw new IllegalArgumentException("it is no votes file, or only a part of one");
+            throw new IllegalArgumentException("it is not a votes file, or it is incomplete");
         }
         if (!checksum(form.group(1)).equals(form.group(7))) {
             throw new IllegalArgumentException("its checksum does not fit");

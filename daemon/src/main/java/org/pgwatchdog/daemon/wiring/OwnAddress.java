@@ -85,7 +85,8 @@ public final class OwnAddress {
         try {
             addresses = InetAddress.getAllByName(host);
         } catch (UnknownHostException e) {
-            LOG.warn("cannot resolve the own host name: host={} error={}", host, e.getMessage());
+            LOG.warn(
+                    "cannot resolve this node's host name: host={} error={}", host, e.getMessage());
             return true;
         }
         return Arrays.stream(addresses).anyMatch(OwnAddress::isLocal);

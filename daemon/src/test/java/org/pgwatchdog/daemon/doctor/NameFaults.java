@@ -104,7 +104,7 @@ final class NameFaults {
                             "aws-dns",
                             Result.FAIL,
                             7,
-                            "db.example.com. is no name of the zone example.internal.",
+                            "db.example.com. does not belong to the zone example.internal.",
                             "aws_route53_record"),
                     new Spoilt(
                             "zone not associated with the VPC",
@@ -174,7 +174,7 @@ final class NameFaults {
                             "a takeover changes the address of "
                                     + NAME
                                     + " and keeps 'health check",
-                            "fits every node"),
+                            "suits every node"),
                     new Spoilt(
                             "several weighted record sets",
                             node ->

@@ -140,7 +140,7 @@ class CoreLoopTest {
             taken++;
         }
         assertThat(taken).isEqualTo(CoreLoop.EVENTS_MAX);
-        assertThat(faults).singleElement().asString().contains("stands still");
+        assertThat(faults).singleElement().asString().contains("is stuck");
     }
 
     @Test

@@ -114,8 +114,7 @@ class VoteStoreTest {
                     .isEqualTo(
                             new VoterMemory.Unknown(
                                     file
-                                            + " is damaged: it is no votes file, or only a part of"
-                                            + " one"));
+                                            + " is damaged: it is not a votes file, or it is incomplete"));
         }
     }
 

@@ -155,7 +155,7 @@ public final class DatagramSockets implements AutoCloseable {
             ChannelFuture _ = bound.channel().close();
             throw new IOException(
                     cannotOpen(address, device)
-                            + "its thread has not come to do so within "
+                            + "its thread did not get to run within "
                             + openMax.toMillis() / 1000.0
                             + " s: this machine is overloaded, or was paused");
         }

@@ -78,7 +78,8 @@ final class BridgeSection {
         if (wanted && replicates && configValues.isWritten("failover_when_quorum_exists")) {
             configValues.warning(
                     "failover_when_quorum_exists",
-                    "is off where pgpool itself replicates: a backend that only some pools leave out misses writes",
+                    "is off, but pgpool itself replicates: if only some pools detach a backend, it"
+                            + " misses their writes",
                     "off");
         }
         return wanted && !replicates;
@@ -156,7 +157,7 @@ final class BridgeSection {
             if (bridge.mode() == Mode.OFF) {
                 configValues.warning(
                         key,
-                        "has no effect with bridge_mode = 'off': nobody knows which backend is the primary",
+                        "has no effect with bridge_mode = 'off': pgwatchdog does not know the primary then",
                         "bridge_mode = 'relay' or 'managed'");
             } else if (!bridge.clusteringMode().isPrimaryKnown()) {
                 configValues.warning(

@@ -107,7 +107,7 @@ public final class ConfConversion {
                             text.insert(
                                     Optional.empty(),
                                     key + " = " + ConfEdit.written(value),
-                                    "the default of 4.2; since 4.3 it is another"));
+                                    "the default of 4.2; it changed in 4.3"));
             return new ConversionResult.Converted(
                     new String(text.content(), StandardCharsets.ISO_8859_1),
                     text.changes(),

@@ -21,7 +21,7 @@ final class DefaultConversion {
                         text.insert(
                                 Optional.empty(),
                                 key + " = " + value,
-                                "the default of that time; now it is another");
+                                "the default of that time; it has changed since");
                     }
                 });
     }

@@ -47,13 +47,14 @@ final class GenerationSection {
             if (isComplete && !key.equals("wd_port")) {
                 configValues.warning(
                         key,
-                        "is a name of Pgpool-II 3.2 to 4.1, and is ignored beside those of today",
+                        "is a name of Pgpool-II 3.2 to 4.1; it is ignored, because the file also has"
+                                + " the names of 4.2 and later",
                         "nothing: the line can go");
             } else if (isComplete) {
                 configValues.warning(
                         key,
-                        "is ignored beside the names of today; pgpool of 4.2 and newer does not start with"
-                                + " it",
+                        "is ignored, because the file also has the names of 4.2 and later; pgpool of"
+                                + " 4.2 and newer does not start with it",
                         "nothing: the line can go");
             } else {
                 configValues.problem(key, "is a name of Pgpool-II 3.2 to 4.1", CONVERT);
@@ -113,10 +114,11 @@ final class GenerationSection {
                     configValues.isWritten("replication_mode")
                             ? "replication_mode"
                             : "backend_clustering_mode",
-                    "the second stage of online recovery is not coordinated by itself: peers that begin"
-                            + " one are refused without bridge_recovery_begin_command, and of one at the"
-                            + " local pgpool they hear only by \"pgwatchdog recovery begin\"",
-                    "both, the latter in recovery_2nd_stage_command (docs/bridge.md)");
+                    "needs two settings for the second stage of online recovery. Without the first,"
+                            + " this node refuses the recoveries of other nodes; without the second, their"
+                            + " clients keep writing during a recovery here",
+                    "bridge_recovery_begin_command, and \"pgwatchdog recovery begin\" in"
+                            + " recovery_2nd_stage_command (docs/online-recovery.md)");
         }
     }
 

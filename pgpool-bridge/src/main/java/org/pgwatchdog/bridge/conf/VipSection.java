@@ -250,14 +250,14 @@ final class VipSection {
         if (configValues.flag("aws_create_missing_route")) {
             configValues.warning(
                     "aws_create_missing_route",
-                    "has no effect on the tables of aws_vpc_id: those are meant that have the route",
+                    "has no effect with aws_vpc_id, which selects only tables that already have the route",
                     "off, or aws_route_table_ids");
         }
         if (configValues.flag("aws_delete_route_on_release")) {
             configValues.warning(
                     "aws_delete_route_on_release",
-                    "deletes what shows which tables of aws_vpc_id are meant; a node that starts"
-                            + " afterwards finds none",
+                    "deletes the routes by which aws_vpc_id selects its tables; a node that starts"
+                            + " afterwards finds no table",
                     "off, or aws_route_table_ids");
         }
     }

@@ -166,8 +166,8 @@ final class WrittenValues {
             warnings.add(
                     about(
                             entry,
-                            "is 0 to pgpool, which rounds to seconds, and does not start if it reads this"
-                                    + " file, too",
+                            "is rounded to 0 seconds by pgpool, which then does not start if it reads"
+                                    + " this file, too",
                             "1s or more, or the line in the file given last"));
         }
         if (!legacy
@@ -176,7 +176,7 @@ final class WrittenValues {
             warnings.add(
                     about(
                             entry,
-                            "has a word of 3.7 to 4.1, with which pgpool of today does not start",
+                            "has a flag of Pgpool-II 3.7 to 4.1; with it, later releases of pgpool do not start",
                             "ALWAYS_PRIMARY"));
         }
         if (entry.value().matches(".*\\$_IP_(?!\\$).*")) {
@@ -254,7 +254,7 @@ final class WrittenValues {
             warnings.add(
                     about(
                             entry,
-                            "is known to PostgreSQL only: what it names is not read, neither by pgpool",
+                            "is a PostgreSQL setting; neither pgpool nor pgwatchdog reads the files it names",
                             "include 'FILE', once for each file"));
         } else if (Parameters.names().contains(key)) {
             boolean isNode = LegacyParameters.MODERN_NODES.contains(key);

@@ -235,7 +235,8 @@ final class BackendWatch implements Runnable {
         try {
             news.run();
         } catch (RuntimeException e) {
-            LOG.error("the news of a health check was not taken node={}", target.id(), e);
+            LOG.error(
+                    "the result of a health check could not be processed node={}", target.id(), e);
         }
     }
 

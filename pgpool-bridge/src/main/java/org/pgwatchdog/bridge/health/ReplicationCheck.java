@@ -74,7 +74,7 @@ public final class ReplicationCheck implements AutoCloseable {
         try {
             listener.accept(ReplicationReport.of(backends, sightings, settings.detachFalsePrimary));
         } catch (RuntimeException e) {
-            LOG.error("the news of the replication check was not taken", e);
+            LOG.error("the result of the replication check could not be processed", e);
         }
     }
 

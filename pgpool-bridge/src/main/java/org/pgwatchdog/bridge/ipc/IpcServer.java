@@ -157,7 +157,7 @@ public final class IpcServer implements AutoCloseable {
             try {
                 sink.accept(new Event.IpcRequested(session.client(), request));
             } catch (RuntimeException refused) {
-                LOG.warn("a local client's request was not taken request={}", frame, refused);
+                LOG.warn("a local client's request could not be queued request={}", frame, refused);
                 waiting.remove(session.client());
                 fail(session, Optional.empty());
             }

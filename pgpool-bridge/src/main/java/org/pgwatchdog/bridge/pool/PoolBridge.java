@@ -146,7 +146,10 @@ public final class PoolBridge implements AutoCloseable {
             case BridgeAction.Want(var ticket, var request, var reason) -> {
                 boolean taken = cluster.offer(new Event.FailoverWanted(ticket, request, reason));
                 if (!taken) {
-                    LOG.warn("the core takes no wishes now; ticket={}", ticket);
+                    LOG.warn(
+                            "failover request not accepted: the event queue is full, or the node is"
+                                    + " ending; ticket={}",
+                            ticket);
                 }
             }
             case BridgeAction.Report(var statuses, var quarantined) ->

@@ -384,9 +384,8 @@ class BridgeSettingsTest {
                                 "bridge_mode = off\nreplication_mode = on\n"
                                         + "failover_when_quorum_exists = on\n"))
                 .containsExactly(
-                        "pgpool.conf:15: failover_when_quorum_exists = 'on': is off where pgpool"
-                                + " itself replicates: a backend that only some pools leave out misses"
-                                + " writes; valid: off");
+                        "pgpool.conf:15: failover_when_quorum_exists = 'on': is off, but pgpool itself replicates: if only some pools"
+                                + " detach a backend, it misses their writes; valid: off");
     }
 
     @Test

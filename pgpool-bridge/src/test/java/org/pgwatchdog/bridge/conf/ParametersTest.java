@@ -222,7 +222,7 @@ class ParametersTest {
                     heartbeat_port          | needs an index; pgpool does not start without; valid: heartbeat_port0, heartbeat_port1, …
                     hostname128             | has an index out of range; valid: indexes 0 to 127
                     backend_port            | needs an index; pgpool does not start without; valid: backend_port0, backend_port1, …
-                    include_dir             | is known to PostgreSQL only: what it names is not read, neither by pgpool; valid: include 'FILE', once for each file
+                    include_dir             | is a PostgreSQL setting; neither pgpool nor pgwatchdog reads the files it names; valid: include 'FILE', once for each file
                     heartbeat_destination256 | has an index out of range; valid: indexes 0 to 255
                     """)
     void unknownNameIsPointedOutWithTheNearestOne(String key, String rest) throws IOException {
@@ -286,7 +286,7 @@ class ParametersTest {
                     health_check_period = '5 s'  | has a unit
                     health_check_period1 = 5s    |
                     sr_check_period = 10s        |
-                    wd_heartbeat_keepalive = 0.2 | is 0 to pgpool
+                    wd_heartbeat_keepalive = 0.2 | is rounded to 0 seconds
                     wd_heartbeat_keepalive = 1   |
                     wd_interval = 0.2            |
                     arping_cmd = 'x $_IP_ -I e'  | has '$_IP_' without its last '$'

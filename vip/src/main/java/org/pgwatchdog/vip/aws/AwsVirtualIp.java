@@ -348,7 +348,7 @@ public final class AwsVirtualIp implements VirtualIp {
                 return first;
             }
             LOG.info(
-                    "where we are: region={} from={} zone={} instance={} interface={} vpc={}",
+                    "this node's place in AWS: region={} from={} zone={} instance={} interface={} vpc={}",
                     place.region(),
                     place.regionOrigin(),
                     place.zone(),

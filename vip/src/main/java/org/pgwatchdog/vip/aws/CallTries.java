@@ -161,6 +161,6 @@ record CallTries(Pace pace, Duration callLimit, boolean hurried) {
                                 FaultKind.TIMED_OUT,
                                 "all calls",
                                 "together",
-                                "AWS answers, but too slowly for the next one"));
+                                "AWS answers, but too slowly: no time is left for the next call"));
     }
 }

@@ -19,8 +19,8 @@ final class Remedies {
             case NOT_FOUND -> "check the id in the configuration, and the region";
             case TAKEN ->
                     fault.call().equals("AssociateAddress")
-                            ? "a NAT gateway or load balancer may have this Elastic IP, and gives none"
-                                    + " away: choose another, or take it from there first"
+                            ? "if a NAT gateway or load balancer has this Elastic IP, it cannot be"
+                                    + " moved: free it there, or choose another"
                             : "find out who has it, and whether another cluster uses the same address";
             case THROTTLED ->
                     "this account makes too many calls in this region: find out who, or ask AWS for"

@@ -400,7 +400,7 @@ final class Route53Part implements AwsPart {
             problems.add(
                     new AwsProblem(
                             Code.MISPLACED,
-                            settings.record() + " is no name of the zone " + zone.name(),
+                            settings.record() + " does not belong to the zone " + zone.name(),
                             "correct aws_route53_record or aws_route53_zone_id"));
         }
         if (zone.privateZone()

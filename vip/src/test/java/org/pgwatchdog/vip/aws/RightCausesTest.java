@@ -38,7 +38,7 @@ class RightCausesTest {
                                 "AuthFailure",
                                 "You do not have permission to access the specified resource."));
         assertThat(refusal(scene.elasticIp(1)))
-                .contains("a NAT gateway or load balancer may have this Elastic IP")
+                .contains("a NAT gateway or load balancer has this Elastic IP")
                 .doesNotContain("instance profile");
     }
 

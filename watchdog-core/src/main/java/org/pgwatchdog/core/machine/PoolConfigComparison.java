@@ -57,8 +57,8 @@ final class PoolConfigComparison {
                                     + from.name()
                                     + "\" differs from the leader's: "
                                     + String.join("; ", differences)
-                                    + ". A node tells what it read when it started: after a"
-                                    + " change restart pgwatchdog on each host");
+                                    + ". Nodes report the configuration that they started with: after a"
+                                    + " change, restart pgwatchdog on each host");
         }
     }
 
@@ -102,7 +102,8 @@ final class PoolConfigComparison {
             found.add(
                     other.getAsInt() == 0
                             ? "it has no failover_command, so as the leader it would promote no standby"
-                            : "it has a failover_command, here is none, so this leader promotes no standby");
+                            : "it has a failover_command, but this node has none, so this leader"
+                                    + " promotes no standby");
         }
     }
 

@@ -86,7 +86,7 @@ final class SplitBrainHandler {
                                                 + "\"")
                                 + ": "
                                 + (asksOther
-                                        ? "this node may have slept, so the other decides"
+                                        ? "this node may have been frozen, so the other one decides"
                                         : inWords(verdict)));
         if (asksOther) {
             cluster.sender().send(other.id(), cluster.localInfo().beacon());

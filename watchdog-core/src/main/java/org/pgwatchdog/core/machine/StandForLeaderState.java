@@ -174,10 +174,8 @@ final class StandForLeaderState implements LocalState {
                                 NoticeCode.ELECTION_REJECTED,
                                 "\""
                                         + node.name()
-                                        + "\" rejects this node's candidacy: "
-                                        + (error
-                                                ? "it has a leader"
-                                                : "it is the better candidate"));
+                                        + "\" votes against this node, because "
+                                        + (error ? "it has a leader" : "it ranks higher itself"));
                 if (error && isStale(node)) {
                     askStaleVotersAt = cluster.now().plus(STALE_VOTER_PAUSE);
                     yield Next.stay();

@@ -86,7 +86,7 @@ final class AwsScene implements AutoCloseable {
     /// Why EC2 cannot be asked; empty if it answers, even with refusals.
     Optional<String> blocked() {
         if (place() instanceof ApiResult.Failed<Place>) {
-            return Optional.of("needs to know where this node is, see aws-metadata");
+            return Optional.of("needs this node's region and interface, see aws-metadata");
         }
         if (!(networkInterface() instanceof ApiResult.Failed<NetworkInterface>(ApiFault fault))) {
             return Optional.empty();
@@ -189,7 +189,7 @@ final class AwsScene implements AutoCloseable {
                             FaultKind.TIMED_OUT,
                             "all calls",
                             "together",
-                            "AWS answers, but too slowly for the next one"));
+                            "AWS answers, but too slowly: no time is left for the next call"));
         }
         ApiResult<T> first = call.apply(terms(limit));
         if (!(first instanceof ApiResult.Failed<T>(ApiFault fault))

@@ -31,7 +31,7 @@ record CredentialsCheck(AwsScene scene) {
 
     List<CheckFinding> look() {
         if (scene.place() instanceof ApiResult.Failed<Place>) {
-            return skipped("needs to know where this node is, see aws-metadata").alone();
+            return skipped("needs this node's region and interface, see aws-metadata").alone();
         }
         return switch (scene.askFirst(terms -> scene.clients().credentials(terms))) {
             case ApiResult.Failed<CredentialsOrigin>(var fault) -> fail(none(fault)).alone();

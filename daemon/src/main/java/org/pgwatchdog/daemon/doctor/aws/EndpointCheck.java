@@ -106,7 +106,7 @@ final class EndpointCheck {
                         endpoint()
                                 + " answers, but took "
                                 + scene.firstAnswer().toMillis()
-                                + " ms: so long takes a takeover, too",
+                                + " ms: a takeover will take that long, too",
                         "see the AWS health dashboard, and what lies between (proxy, VPC endpoint);"
                                 + " aws_api_timeout must be longer"));
     }

@@ -49,7 +49,9 @@ record HostedZoneCheck(AwsScene scene, Refusals refusals, Route53Settings settin
                     fail(
                             new AwsProblem(
                                     Code.MISPLACED,
-                                    settings.record() + " is no name of the zone " + zone.name(),
+                                    settings.record()
+                                            + " does not belong to the zone "
+                                            + zone.name(),
                                     "correct aws_route53_record or aws_route53_zone_id")));
         } else {
             findings.addAll(record(zone));
@@ -68,8 +70,9 @@ record HostedZoneCheck(AwsScene scene, Refusals refusals, Route53Settings settin
                     warn(
                             "aws_route53_ttl = "
                                     + settings.ttl().toSeconds()
-                                    + " s: clients keep the old leader's address so long",
-                            "10s, or what clients can do without the VIP"));
+                                    + " s: after a takeover, clients may use the old leader's address"
+                                    + " for that long",
+                            "10s, or the longest outage that clients can bear"));
         }
         if (zone.privateZone()) {
             findings.addAll(resolvable(zone));
@@ -133,8 +136,8 @@ record HostedZoneCheck(AwsScene scene, Refusals refusals, Route53Settings settin
                                             + " and keeps '"
                                             + traits.policy()
                                             + "'",
-                                    "see that it fits every node: a health check must not look at one"
-                                            + " node's address")));
+                                    "make sure that it suits every node: a health check must not use"
+                                            + " one node's address")));
         }
         return findings.build();
     }
@@ -158,7 +161,7 @@ record HostedZoneCheck(AwsScene scene, Refusals refusals, Route53Settings settin
     private List<CheckFinding> resolvable(HostedZone zone) {
         String vpc = ownVpc();
         if (vpc.isEmpty()) {
-            return List.of(skipped("which VPC this is, is not known: see aws-interface"));
+            return List.of(skipped("this node's VPC is not known: see aws-interface"));
         }
         if (!zone.vpcIds().contains(vpc)) {
             return List.of(

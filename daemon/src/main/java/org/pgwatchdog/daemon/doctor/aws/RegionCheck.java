@@ -23,7 +23,9 @@ record RegionCheck(AwsScene scene) {
         if (named.isEmpty()) {
             return (scene.place() instanceof ApiResult.Done<Place>(var here)
                             ? ok(here.region() + ", from " + here.regionOrigin())
-                            : skipped("nobody names one but the instance, see aws-metadata"))
+                            : skipped(
+                                    "no region is configured, and the instance's is not known: see"
+                                            + " aws-metadata"))
                     .alone();
         }
         Region region = named.get();
