@@ -1,0 +1,74 @@
+package org.pgwatchdog.daemon.demo;
+
+import static org.pgwatchdog.daemon.demo.DemoStage.FORM_LIMIT;
+import static org.pgwatchdog.daemon.demo.DemoStage.TAKEOVER_LIMIT;
+
+import com.google.gson.JsonObject;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import org.pgwatchdog.core.effect.NoticeCode;
+
+/// The first act of the demonstration: the leader is killed, another node takes over, and the killed one comes back.
+record LeaderAct(DemoStage stage, Prober prober) {
+    private static final Duration QUIET_RUN = Duration.ofSeconds(2);
+
+    /// The codes of the events that the timeline leaves out.
+    private static final Set<String> DETAILS =
+            Set.of(NoticeCode.STATE_CHANGED.name(), NoticeCode.BACKENDS_SYNCED.name());
+
+    /// Shows the takeover, and returns the lines for the summary.
+    String kill(DemoNode leader) throws IOException, InterruptedException {
+        stage.step(
+                "kill -9 %d: node %d, the leader, dies, and its Pgpool-II with it"
+                        .formatted(leader.pid(), leader.id()));
+        Instant killed = Instant.now();
+        leader.kill();
+        DemoNode successor =
+                stage.awaitLeader(DemoCluster.NODES - 1, TAKEOVER_LIMIT, "no takeover");
+        String pause = stage.awaitClient(prober, killed);
+        stage.out().println("  From the logs of the nodes, and what the client saw:");
+        DemoTimeline timeline =
+                stage.timeline(prober, killed, entry -> !DETAILS.contains(entry.code()));
+        stage.cluster().vip().addTo(timeline);
+        timeline.lines().forEach(stage.out()::println);
+        String phases = successor.status().flatMap(LeaderAct::phases).orElse("");
+        return "  Node %d was killed, node %d took over:\n%s    the client was without an answer for %s."
+                .formatted(leader.id(), successor.id(), phases, pause);
+    }
+
+    /// Starts the killed node again, and returns the node that leads afterwards.
+    DemoNode repair(DemoNode killed) throws IOException, InterruptedException {
+        stage.step("starting node " + killed.id() + " again, as after a repair");
+        Instant restarted = Instant.now();
+        killed.start();
+        DemoNode leader = stage.awaitLeader(DemoCluster.NODES, FORM_LIMIT, "node did not join");
+        int _ = stage.awaitDatabases(leader);
+        Thread.sleep(QUIET_RUN);
+        long interruptions =
+                prober.outages().stream().filter(one -> one.end().isAfter(restarted)).count();
+        stage.out()
+                .println(
+                        "  it joined as standby; node %d leads; interruptions of the client since: %d"
+                                .formatted(leader.id(), interruptions));
+        return leader;
+    }
+
+    /// One line of the summary, with its end.
+    private static Optional<String> phases(JsonObject status) {
+        if (!(status.get("lastTakeover") instanceof JsonObject takeover)) {
+            return Optional.empty();
+        }
+        JsonObject phases = takeover.getAsJsonObject("phasesMs");
+        return phases.get("acquire").isJsonNull()
+                ? Optional.empty()
+                : Optional.of(
+                        "    noticed after %d ms, elected in %d ms, virtual IP moved in %d ms;\n"
+                                .formatted(
+                                        phases.get("detect").getAsLong(),
+                                        phases.get("elect").getAsLong(),
+                                        phases.get("acquire").getAsLong()));
+    }
+}
