@@ -192,7 +192,13 @@ public final class BridgeEngine {
         state.role(role);
         known.ifPresent(state.backends()::take);
         if (role == PoolRole.LEADER) {
-            seedBy = state.now().plus(EngineLimits.SEED_PATIENCE);
+            boolean asksPool = state.settings().canApply();
+            seedBy =
+                    state.now()
+                            .plus(
+                                    asksPool
+                                            ? EngineLimits.SEED_PATIENCE
+                                            : EngineLimits.SEED_WITHOUT_POOL);
         } else {
             execution.abandon();
             follow.abandon();
@@ -214,10 +220,12 @@ public final class BridgeEngine {
         Optional<BackendStatuses> seed = reconciler.view().map(this::statusesOf);
         boolean fromFile = reconciler.view().filter(pool -> !pool.hadChanges()).isPresent();
         if (seed.isEmpty() && state.now().hasReached(seedBy)) {
-            state.tell(
-                    NoticeLevel.WARN,
-                    "the local pgpool has not said which backends are attached: taking all for"
-                            + " attached");
+            if (state.settings().canApply()) {
+                state.tell(
+                        NoticeLevel.WARN,
+                        "the local pgpool has not said which backends are attached: taking all for"
+                                + " attached");
+            }
             seed = Optional.of(allAttached());
         }
         seed.ifPresent(statuses -> {

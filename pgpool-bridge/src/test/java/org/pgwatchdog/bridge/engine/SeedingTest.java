@@ -49,6 +49,20 @@ final class SeedingTest {
     }
 
     @Test
+    void leaderWithoutAPoolToAskWaitsOnlyForTheOtherNodes() {
+        EngineRun alone = EngineRun.of(Backends.streaming("...").withoutPcp());
+        alone.role(PoolRole.LEADER);
+        alone.pass(EngineLimits.SEED_WITHOUT_POOL.minusMillis(1));
+        assertThat(alone.all(BridgeAction.Report.class)).isEmpty();
+
+        alone.pass(EngineLimits.RETRY);
+
+        assertThat(alone.last(BridgeAction.Report.class).statuses())
+                .isEqualTo(Backends.book("www", BackendStatuses.PRIMARY_UNDETERMINED));
+        assertThat(alone.told()).isEmpty();
+    }
+
+    @Test
     void onlyALeaderSeeds() {
         run.role(PoolRole.FOLLOWER);
         run.seen("aaa", 0);
