@@ -31,7 +31,7 @@ class FirstCommandsIT {
     private static final Pattern NO_WRITES = Pattern.compile("could not write for ([0-9.]+) s");
 
     /// Processor time of the first command: the build, a takeover and a failover. A newcomer with two cores is promised
-    /// them in a minute and a half; how long it takes here depends on what else this machine does.
+    /// the takeover after about a minute; how long it takes here depends on what else this machine does.
     private static final double FIRST_COMMAND_MAX_SECONDS = 150;
 
     /// A client that waits longer than this has not seen what the demonstration is to show.
