@@ -78,10 +78,10 @@ record AwsMonitor(
     /// Who is behind a target: the owner of an interface, or the interface that has an address.
     private static String who(String target, AwsNode node, CallTerms terms) {
         if (target.startsWith("eni-")) {
-            return switch (node.clients().ec2().networkInterface(target, terms)) {
-                case ApiResult.Done<NetworkInterface>(var eni) -> eni.owner();
-                case ApiResult.Failed<NetworkInterface> _ -> "";
-            };
+            return node.clients()
+                    .ec2()
+                    .networkInterface(target, terms)
+                    .fold(NetworkInterface::owner, _ -> "");
         }
         if (!ADDRESS.matcher(target).matches()) {
             return "";

@@ -1,7 +1,10 @@
 package org.pgwatchdog.vip.aws;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.pgwatchdog.vip.aws.api.ApiFault;
+import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.FaultKind;
 import org.pgwatchdog.vip.drift.Finding;
 
@@ -55,28 +58,14 @@ public record AwsProblem(Code code, String cause, String remedy, Optional<FaultK
 
     /// The problem that a failed call shows.
     public static AwsProblem of(ApiFault fault) {
-        Code code =
-                switch (fault.kind()) {
-                    case TIMED_OUT -> Code.TIMEOUT;
-                    case NO_ROUTE,
-                            ROUTE_EXISTS,
-                            NOT_FOUND,
-                            TAKEN,
-                            CONFLICT,
-                            THROTTLED,
-                            BUSY,
-                            DENIED,
-                            CREDENTIALS,
-                            NO_CREDENTIALS,
-                            CLOCK,
-                            UNREACHABLE,
-                            INVALID,
-                            DRY_RUN_PASSED,
-                            WITHHELD ->
-                            Code.CALL_FAILED;
-                };
+        Code code = fault.is(FaultKind.TIMED_OUT) ? Code.TIMEOUT : Code.CALL_FAILED;
         String cause = code == Code.TIMEOUT ? "Timeout occurred: " + fault.text() : fault.text();
         return new AwsProblem(code, cause, Remedies.of(fault), Optional.of(fault.kind()));
+    }
+
+    /// The problems that an answer shows, or that of the failed call.
+    static <T> List<AwsProblem> in(ApiResult<T> result, Function<T, List<AwsProblem>> judge) {
+        return result.fold(judge, fault -> List.of(of(fault)));
     }
 
     /// The problem as a monitor reports it.

@@ -16,8 +16,6 @@ import org.pgwatchdog.vip.VipLease;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.AwsVipSettings.ElasticIpSettings;
 import org.pgwatchdog.vip.aws.api.ApiResult;
-import org.pgwatchdog.vip.aws.api.AvailabilityZone;
-import org.pgwatchdog.vip.aws.api.NetworkInterface;
 import org.pgwatchdog.vip.aws.imds.InstanceMetadata;
 import org.pgwatchdog.vip.dns.DirectLookup;
 import org.pgwatchdog.vip.dns.HostLookup;
@@ -47,12 +45,11 @@ public final class AwsSteps implements AutoCloseable {
     }
 
     /// What a step works with.
-    record Scene(
-            Place here,
-            AwsClients clients,
-            CallTries tries,
-            Deadline deadline,
-            WritePermit permit) {}
+    record Scene(Place here, Caller caller, Deadline deadline, WritePermit permit) {
+        AwsCalls aws() {
+            return caller.until(deadline);
+        }
+    }
 
     /// @param connect creates the clients for a region; called at most once
     public AwsSteps(StepSettings settings, Function<String, AwsClients> connect, Pace pace) {
@@ -168,23 +165,19 @@ public final class AwsSteps implements AutoCloseable {
         // Before the time limit starts, because this loads the SDK.
         Optional<Region> named = access.search(settings.region()).named();
         var deadline = new Deadline(pace, settings.timeout());
-        return switch (place(needs, new RegionSearch("", () -> named), deadline)) {
-            case ApiResult.Failed<Place>(var fault) -> StepReport.failed(AwsProblem.of(fault));
-            case ApiResult.Done<Place>(var here) -> {
-                AwsClients made = clients;
-                if (made == null) {
-                    made = access.connect().apply(here.region());
-                    clients = made;
-                }
-                yield step.apply(
-                        new Scene(
-                                here,
-                                made,
-                                new CallTries(pace, settings.timeout()),
-                                deadline,
-                                WritePermit.of(VipLease.UNLIMITED, pace)));
-            }
-        };
+        return StepReport.after(
+                place(needs, new RegionSearch("", () -> named), deadline),
+                here -> step.apply(scene(here, deadline)));
+    }
+
+    private Scene scene(Place here, Deadline deadline) {
+        AwsClients made = clients;
+        if (made == null) {
+            made = access.connect().apply(here.region());
+            clients = made;
+        }
+        var caller = new Caller(made, new CallTries(pace, settings.timeout()));
+        return new Scene(here, caller, deadline, WritePermit.of(VipLease.UNLIMITED, pace));
     }
 
     private ApiResult<Place> place(Needs needs, RegionSearch region, Deadline deadline) {
@@ -205,41 +198,28 @@ public final class AwsSteps implements AutoCloseable {
                             "the availability zone of this node is not known",
                             "name one"));
         }
-        ApiResult<AvailabilityZone> read =
-                scene.tries()
-                        .read(
-                                scene.deadline(),
-                                terms -> scene.clients().ec2().availabilityZone(zone, terms));
-        return switch (read) {
-            case ApiResult.Failed<AvailabilityZone>(var fault) ->
-                    StepReport.failed(AwsProblem.of(fault));
-            case ApiResult.Done<AvailabilityZone>(var found) -> ZoneState.of(found).report(found);
-        };
+        AwsCalls aws = scene.aws();
+        return StepReport.after(
+                aws.ask(terms -> aws.clients().ec2().availabilityZone(zone, terms)),
+                found -> ZoneState.of(found).report(found));
     }
 
     private static StepReport secondary(AwsVipSettings vip, Scene scene) {
         String address = vip.address().orElseThrow().getHostAddress();
         String eni = scene.here().interfaceId();
-        ApiResult<NetworkInterface> read =
-                scene.tries()
-                        .read(
-                                scene.deadline(),
-                                terms -> scene.clients().ec2().networkInterface(eni, terms));
-        return switch (read) {
-            case ApiResult.Failed<NetworkInterface>(var fault) ->
-                    StepReport.failed(AwsProblem.of(fault));
-            case ApiResult.Done<NetworkInterface>(var found) -> {
-                boolean here = found.privateIps().contains(address);
-                Map<String, String> facts = new LinkedHashMap<>();
-                facts.put("method", "aws_secondary_ip");
-                facts.put("address", address);
-                facts.put("interface", eni);
-                facts.put("here", String.valueOf(here));
-                yield StepReport.done(
-                        new StepReport.Entry(
-                                address + (here ? " is" : " is not") + " assigned to " + eni,
-                                facts));
-            }
-        };
+        return StepReport.after(
+                new Eni(eni).look(scene.aws()),
+                found -> {
+                    boolean here = found.privateIps().contains(address);
+                    Map<String, String> facts = new LinkedHashMap<>();
+                    facts.put("method", "aws_secondary_ip");
+                    facts.put("address", address);
+                    facts.put("interface", eni);
+                    facts.put("here", String.valueOf(here));
+                    return StepReport.done(
+                            new StepReport.Entry(
+                                    address + (here ? " is" : " is not") + " assigned to " + eni,
+                                    facts));
+                });
     }
 }

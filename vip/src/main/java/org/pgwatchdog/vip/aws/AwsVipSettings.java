@@ -51,22 +51,19 @@ public record AwsVipSettings(
     }
 
     /// The parts for the configured methods, in the order in which they are reported.
-    List<AwsPart> parts(AwsClients clients, InstanceMetadata metadata, CallTries tries) {
+    List<AwsPart> parts(Caller caller, InstanceMetadata metadata) {
         var parts = new ArrayList<AwsPart>();
         routeTable.ifPresent(of ->
                 parts.add(
                         new RouteTablePart(
-                                of,
-                                address.orElseThrow(),
-                                clients,
-                                tries,
+                                new RouteTables(of, address.orElseThrow()),
+                                caller,
                                 AnswerInterface.of(AnswerDevice.SYSTEM, metadata))));
         if (secondaryAddress) {
-            parts.add(new SecondaryAddressPart(address.orElseThrow(), clients, metadata, tries));
+            parts.add(new SecondaryAddressPart(address.orElseThrow(), caller, metadata));
         }
-        elasticIp.ifPresent(of ->
-                parts.add(new ElasticIpPart(of.allocationId(), of.privateIp(), clients, tries)));
-        route53.ifPresent(of -> parts.add(new Route53Part(of, clients, tries)));
+        elasticIp.ifPresent(of -> parts.add(new ElasticIpPart(new ElasticIp(of), caller)));
+        route53.ifPresent(of -> parts.add(new Route53Part(of, caller)));
         return parts;
     }
 }

@@ -356,13 +356,14 @@ public final class AwsVirtualIp implements VirtualIp {
                     place.interfaceId(),
                     place.vpcId());
             AwsClients clients = new MeasuredClients(access.connect().apply(place.region()), meter);
-            var tries = new CallTries(pace, settings.apiTimeout());
+            var hurried = new Caller(clients, new CallTries(pace, settings.apiTimeout()));
+            var patient = new Caller(clients, CallTries.patient(pace));
             var made =
                     new AwsNode(
                             place,
                             clients,
-                            settings.parts(clients, metadata, tries),
-                            settings.parts(clients, metadata, CallTries.patient(pace)));
+                            settings.parts(hurried, metadata),
+                            settings.parts(patient, metadata));
             known = made;
             return made;
         }

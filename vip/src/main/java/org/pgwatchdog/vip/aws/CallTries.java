@@ -63,7 +63,7 @@ record CallTries(Pace pace, Duration callLimit, boolean hurried) {
             }
             if (!(last instanceof ApiResult.Failed<T>(ApiFault fault))
                     || !again(fault.kind(), tries)
-                    || !paused(fault.kind(), tries, deadline)) {
+                    || !deadline.pause(pauseAfter(fault.kind(), tries))) {
                 return last;
             }
         }
@@ -97,24 +97,6 @@ record CallTries(Pace pace, Duration callLimit, boolean hurried) {
                     WITHHELD ->
                     false;
         };
-    }
-
-    /// @return false if there is no time for another attempt
-    private boolean paused(FaultKind kind, int tries, Deadline deadline) {
-        Duration pause = pauseAfter(kind, tries);
-        if (deadline.remaining().compareTo(pause) <= 0 || Thread.currentThread().isInterrupted()) {
-            return false;
-        }
-        if (pause.isZero()) {
-            return true;
-        }
-        try {
-            pace.pause(pause);
-            return true;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 
     private Duration pauseAfter(FaultKind kind, int tries) {

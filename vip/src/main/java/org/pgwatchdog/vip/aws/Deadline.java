@@ -50,4 +50,22 @@ final class Deadline {
         Duration left = remaining();
         return new Deadline(pace, left.compareTo(limit) < 0 ? left : limit, last);
     }
+
+    /// Waits before another attempt.
+    ///
+    /// @return false if no time would be left for it, or the thread is interrupted
+    boolean pause(Duration pause) {
+        if (remaining().compareTo(pause) <= 0 || Thread.currentThread().isInterrupted()) {
+            return false;
+        }
+        try {
+            if (!pause.isZero()) {
+                pace.pause(pause);
+            }
+            return true;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
 }

@@ -2,8 +2,6 @@ package org.pgwatchdog.vip.aws;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.ElasticAddress;
@@ -22,21 +20,14 @@ final class ElasticIpPart implements AwsPart {
 
     private static final MonitorId MONITOR = MonitorId.of(MonitorKind.EIP);
 
-    private final String allocationId;
-    private final Optional<String> privateIp;
-    private final AwsClients clients;
-    private final CallTries tries;
+    private final ElasticIp eip;
+    private final Caller caller;
     private final Changes changes = new Changes();
     private volatile String ownAssociation = "";
 
-    /// @param allocationId `aws_eip_allocation_id`
-    /// @param privateIp `aws_eip_private_ip`, empty for the interface's primary address
-    ElasticIpPart(
-            String allocationId, Optional<String> privateIp, AwsClients clients, CallTries tries) {
-        this.allocationId = allocationId;
-        this.privateIp = privateIp;
-        this.clients = clients;
-        this.tries = tries;
+    ElasticIpPart(ElasticIp eip, Caller caller) {
+        this.eip = eip;
+        this.caller = caller;
     }
 
     @Override
@@ -48,33 +39,19 @@ final class ElasticIpPart implements AwsPart {
     public PartOutcome acquire(Place here, Deadline deadline, WritePermit permit) {
         if (!ownAssociation.isEmpty()
                 && read(deadline) instanceof ApiResult.Done<ElasticAddress>(var now)
-                && isOurs(now, here)) {
+                && eip.leadsTo(now, here.interfaceId())) {
             return PartOutcome.done(leads(now));
         }
-        return switch (associate(here, deadline, permit, changes)) {
-            case ApiResult.Done<String>(var association) -> {
-                ownAssociation = association;
-                yield proven(here, deadline);
-            }
-            case ApiResult.Failed<String>(ApiFault fault) ->
-                    PartOutcome.failed(AwsProblem.of(fault));
-        };
+        return PartOutcome.after(
+                associate(here, deadline, permit, changes), _ -> proven(here, deadline));
     }
 
     private ApiResult<String> associate(
             Place here, Deadline deadline, WritePermit permit, Changes made) {
-        return tries.write(
-                deadline,
-                permit,
-                terms ->
-                        made.note(
-                                MONITOR,
-                                clients.ec2()
-                                        .associateAddress(
-                                                allocationId,
-                                                here.interfaceId(),
-                                                privateIp,
-                                                terms)));
+        ApiResult<String> associated =
+                eip.point(caller.changing(MONITOR, made, deadline, permit), here.interfaceId());
+        associated.answer().ifPresent(association -> ownAssociation = association);
+        return associated;
     }
 
     private PartOutcome proven(Place here, Deadline deadline) {
@@ -82,27 +59,15 @@ final class ElasticIpPart implements AwsPart {
                 Polled.until(
                         deadline.atMost(AwsLimits.READ_BACK_MAX),
                         this::read,
-                        address -> isOurs(address, here));
-        if (seen.satisfied()) {
-            return PartOutcome.done(seen.last().map(ElasticIpPart::leads).orElse(allocationId));
+                        address -> eip.leadsTo(address, here.interfaceId()));
+        if (seen.last().isEmpty()) {
+            return PartOutcome.done(associated(here) + " (not read back)");
         }
-        return seen.last()
-                .map(now ->
-                        PartOutcome.overturned(
-                                List.of(
-                                        new AwsProblem(
-                                                Code.CHANGED,
-                                                "The EIP "
-                                                        + text(now)
-                                                        + " was taken by "
-                                                        + now.holder(),
-                                                "find out whether another cluster uses it"))))
-                .orElseGet(() ->
-                        PartOutcome.done(
-                                allocationId
-                                        + " is associated with "
-                                        + here.interfaceId()
-                                        + " (not read back)"));
+        ElasticAddress now = seen.last().get();
+        return seen.satisfied()
+                ? PartOutcome.done(leads(now))
+                : PartOutcome.overturned(
+                        List.of(ElasticIp.taken(now, " was taken by " + now.holder())));
     }
 
     @Override
@@ -114,30 +79,26 @@ final class ElasticIpPart implements AwsPart {
     public PartOutcome release(Place here, Deadline deadline) {
         changes.forget();
         String association = ownAssociation;
-        if (association.isEmpty()) {
-            switch (read(deadline)) {
-                case ApiResult.Failed<ElasticAddress>(var fault) -> {
-                    return PartOutcome.failed(AwsProblem.of(fault));
-                }
-                case ApiResult.Done<ElasticAddress>(var now) -> {
-                    if (!isOurs(now, here)) {
-                        return PartOutcome.done(text(now) + " is not associated with this node");
-                    }
-                    association = now.associationId();
-                }
-            }
+        if (!association.isEmpty()) {
+            return end(association, deadline);
         }
-        String ours = association;
-        ApiResult<Unit> gone =
-                tries.read(deadline, terms -> clients.ec2().disassociateAddress(ours, terms));
-        return switch (gone) {
-            case ApiResult.Failed<Unit>(ApiFault fault) when !isGone(fault) ->
-                    PartOutcome.failed(AwsProblem.of(fault));
-            case ApiResult.Failed<Unit> _, ApiResult.Done<Unit> _ -> {
-                ownAssociation = "";
-                yield PartOutcome.done(allocationId + " is not associated with this node any more");
-            }
-        };
+        return PartOutcome.after(
+                read(deadline),
+                now ->
+                        eip.leadsTo(now, here.interfaceId())
+                                ? end(now.associationId(), deadline)
+                                : PartOutcome.done(
+                                        now.text() + " is not associated with this node"));
+    }
+
+    private PartOutcome end(String association, Deadline deadline) {
+        if (eip.release(caller.until(deadline), association)
+                        instanceof ApiResult.Failed<Unit>(ApiFault fault)
+                && !isGone(fault)) {
+            return PartOutcome.failed(AwsProblem.of(fault));
+        }
+        ownAssociation = "";
+        return PartOutcome.done(eip.id() + " is not associated with this node any more");
     }
 
     /// Whether the association has already ended, because a successor took the address.
@@ -147,18 +108,14 @@ final class ElasticIpPart implements AwsPart {
 
     @Override
     public Survey survey(Place here, Deadline deadline, boolean thorough) {
-        return switch (read(deadline)) {
-            case ApiResult.Done<ElasticAddress>(var now) ->
-                    new Survey(List.of(sighting(now, here)), List.of());
-            case ApiResult.Failed<ElasticAddress>(var fault) ->
-                    new Survey(
-                            List.of(new Sighting.Unclear(MONITOR, AwsProblem.of(fault).finding())),
-                            List.of(AwsProblem.of(fault)));
-        };
+        return read(deadline)
+                .fold(
+                        now -> new Survey(List.of(sighting(now, here)), List.of()),
+                        fault -> Survey.failed(MONITOR, fault));
     }
 
     private Sighting sighting(ElasticAddress now, Place here) {
-        if (isOurs(now, here)) {
+        if (eip.leadsTo(now, here.interfaceId())) {
             return new Sighting.Here(MONITOR, leads(now));
         }
         boolean otherAddress = now.interfaceId().equals(here.interfaceId());
@@ -173,14 +130,9 @@ final class ElasticIpPart implements AwsPart {
                 MONITOR,
                 now.free() ? "nothing" : now.interfaceId(),
                 now.free(),
-                new AwsProblem(
-                                Code.MISPLACED,
-                                "The EIP address does not exist. (EIP ALLOCATION ID="
-                                        + allocationId
-                                        + "): "
-                                        + instead,
-                                "find out who changed it: another cluster with the same EIP, or a"
-                                        + " script")
+                eip.missing(
+                                instead,
+                                "find out who changed it: another cluster with the same EIP, or a script")
                         .finding(),
                 now.instanceId().isEmpty() ? "" : "instance " + now.instanceId());
     }
@@ -188,30 +140,19 @@ final class ElasticIpPart implements AwsPart {
     @Override
     public Mended repair(MonitorId what, Place here, Deadline deadline, WritePermit permit) {
         var made = new Changes();
-        ApiResult<String> associated = associate(here, deadline, permit, made);
-        if (associated instanceof ApiResult.Done<String>(var association)) {
-            ownAssociation = association;
-        }
-        return AwsPart.mended(
-                associated,
-                allocationId + " is associated with " + here.interfaceId(),
-                made.of(MONITOR));
-    }
-
-    ApiResult<ElasticAddress> read(Deadline deadline) {
-        return tries.read(deadline, terms -> clients.ec2().elasticAddress(allocationId, terms));
-    }
-
-    boolean isOurs(ElasticAddress now, Place here) {
-        return now.interfaceId().equals(here.interfaceId())
-                && privateIp.filter(wanted -> !wanted.equals(now.privateIp())).isEmpty();
+        ApiResult<String> result = associate(here, deadline, permit, made);
+        return AwsPart.mended(result, associated(here), made.of(MONITOR));
     }
 
     private static String leads(ElasticAddress now) {
-        return text(now) + " is associated with " + now.interfaceId();
+        return now.text() + " is associated with " + now.interfaceId();
     }
 
-    private static String text(ElasticAddress now) {
-        return now.publicIp() + " (" + now.allocationId() + ")";
+    private String associated(Place here) {
+        return eip.id() + " is associated with " + here.interfaceId();
+    }
+
+    private ApiResult<ElasticAddress> read(Deadline deadline) {
+        return eip.look(caller.until(deadline));
     }
 }

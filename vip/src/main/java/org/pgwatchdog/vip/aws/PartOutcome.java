@@ -1,7 +1,9 @@
 package org.pgwatchdog.vip.aws;
 
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.pgwatchdog.vip.aws.api.ApiResult;
 
 /// The result of one change at AWS.
 ///
@@ -27,6 +29,11 @@ record PartOutcome(boolean reached, String evidence, List<AwsProblem> problems) 
 
     static PartOutcome failed(AwsProblem problem) {
         return new PartOutcome(false, "", List.of(problem));
+    }
+
+    /// What follows from an answer; a failure if the call failed.
+    static <T> PartOutcome after(ApiResult<T> result, Function<T, PartOutcome> next) {
+        return result.fold(next, fault -> failed(AwsProblem.of(fault)));
     }
 
     /// The result as one line.

@@ -39,7 +39,7 @@ record Polled<T>(Optional<T> last, boolean satisfied) {
                     }
                 }
             }
-            if (!paused(end, pause)) {
+            if (!end.pause(pause)) {
                 return new Polled<>(last, false);
             }
             pause = longer(pause, pauseMax);
@@ -49,18 +49,5 @@ record Polled<T>(Optional<T> last, boolean satisfied) {
     private static Duration longer(Duration pause, Duration pauseMax) {
         Duration twice = pause.multipliedBy(2);
         return twice.compareTo(pauseMax) < 0 ? twice : pauseMax;
-    }
-
-    private static boolean paused(Deadline end, Duration pause) {
-        if (end.remaining().compareTo(pause) <= 0 || Thread.currentThread().isInterrupted()) {
-            return false;
-        }
-        try {
-            end.pace().pause(pause);
-            return true;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 }

@@ -19,57 +19,39 @@ import org.pgwatchdog.vip.dns.Resolved;
 /// The steps of [AwsSteps] with a DNS record.
 final class RecordSteps {
     private final Route53Settings settings;
+    private final HostedRecord hosted;
     private final Scene scene;
     private final Route53Part part;
 
     RecordSteps(Route53Settings settings, Scene scene) {
         this.settings = settings;
         this.scene = scene;
-        this.part = new Route53Part(settings, scene.clients(), scene.tries());
+        this.hosted = new HostedRecord(settings);
+        this.part = new Route53Part(settings, scene.caller());
     }
 
     static StepReport status(AwsVipSettings vip, Scene scene) {
         var steps = new RecordSteps(vip.route53().orElseThrow(), scene);
-        String value = steps.value();
-        return switch (steps.read(value)) {
-            case ApiResult.Failed<Optional<DnsRecord>>(var fault) ->
-                    StepReport.failed(AwsProblem.of(fault));
-            case ApiResult.Done<Optional<DnsRecord>>(var record) ->
-                    StepReport.done(
-                            record.map(found -> steps.entry(found.text(), ""))
-                                    .orElseGet(() -> steps.entry("", "")));
-        };
+        return StepReport.after(
+                steps.read(steps.value()),
+                record -> StepReport.done(steps.entry(record.map(DnsRecord::text).orElse(""), "")));
     }
 
     StepReport upsert(Duration wait) {
         if (value().isEmpty()) {
             return StepReport.failed(valueUnknown());
         }
-        return switch (part.set(value(), scene.deadline(), scene.permit())) {
-            case ApiResult.Failed<String>(var fault) -> StepReport.failed(AwsProblem.of(fault));
-            case ApiResult.Done<String>(var change) ->
-                    wait.isZero() || change.isEmpty()
-                            ? StepReport.done(entry(value(), ""))
-                            : spread(change, wait);
-        };
+        return StepReport.after(
+                part.set(value(), scene.deadline(), scene.permit()),
+                change ->
+                        wait.isZero() || change.isEmpty()
+                                ? StepReport.done(entry(value(), ""))
+                                : spread(change, wait));
     }
 
     private StepReport spread(String change, Duration wait) {
         var end = new Deadline(scene.deadline().pace(), wait);
-        Polled<Boolean> seen =
-                Polled.until(
-                        end,
-                        AwsLimits.IN_SYNC_PAUSE_MAX,
-                        left ->
-                                scene.tries()
-                                        .read(
-                                                left,
-                                                terms ->
-                                                        scene.clients()
-                                                                .route53()
-                                                                .inSync(change, terms)),
-                        done -> done);
-        if (seen.satisfied()) {
+        if (hosted.awaitSync(scene.caller(), change, end, AwsLimits.IN_SYNC_PAUSE_MAX)) {
             return StepReport.done(entry(value(), " everywhere"));
         }
         return new StepReport(
@@ -90,12 +72,7 @@ final class RecordSteps {
         if (value().isEmpty()) {
             return StepReport.failed(valueUnknown());
         }
-        PartOutcome outcome = part.release(scene.here(), scene.deadline());
-        return new StepReport(
-                outcome.evidence().isEmpty()
-                        ? List.of()
-                        : List.of(new Entry(outcome.evidence(), facts(value()))),
-                outcome.problems());
+        return StepReport.of(part.release(scene.here(), scene.deadline()), facts(value()));
     }
 
     StepReport check(NameLookup lookup) {
@@ -103,16 +80,16 @@ final class RecordSteps {
         if (value.isEmpty()) {
             return StepReport.failed(valueUnknown());
         }
-        return switch (read(value)) {
-            case ApiResult.Failed<Optional<DnsRecord>>(var fault) ->
-                    StepReport.failed(AwsProblem.of(fault));
-            case ApiResult.Done<Optional<DnsRecord>>(var record) ->
-                    record.map(found ->
-                                    found.says(value)
-                                            ? resolved(value, lookup)
-                                            : StepReport.failed(otherValue(found, value)))
-                            .orElseGet(() -> StepReport.failed(missing()));
-        };
+        return StepReport.after(
+                read(value),
+                record -> {
+                    if (record.isEmpty()) {
+                        return StepReport.failed(missing());
+                    }
+                    return record.get().says(value)
+                            ? resolved(value, lookup)
+                            : StepReport.failed(otherValue(record.get(), value));
+                });
     }
 
     private StepReport resolved(String value, NameLookup lookup) {
@@ -121,7 +98,7 @@ final class RecordSteps {
                 BackgroundLookup.once(
                         lookup,
                         settings.record().withoutDot(),
-                        type(value) == RecordType.AAAA,
+                        HostedRecord.type(value) == RecordType.AAAA,
                         scene.deadline().remaining());
         return switch (answer) {
             case Resolved.Failed(var why) -> StepReport.failed(unresolved(why));
@@ -177,30 +154,15 @@ final class RecordSteps {
     }
 
     private static AwsProblem valueUnknown() {
-        return new AwsProblem(
-                Code.MISPLACED, "this node's private address is not known", "name an address");
+        return HostedRecord.noValue("name an address");
     }
 
     private String value() {
-        return settings.address().orElse(scene.here().privateIp());
+        return hosted.value(scene.here());
     }
 
     private ApiResult<Optional<DnsRecord>> read(String value) {
-        return scene.tries()
-                .read(
-                        scene.deadline(),
-                        terms ->
-                                scene.clients()
-                                        .route53()
-                                        .record(
-                                                settings.zoneId(),
-                                                settings.record(),
-                                                type(value),
-                                                terms));
-    }
-
-    private static RecordType type(String value) {
-        return value.contains(":") ? RecordType.AAAA : RecordType.A;
+        return hosted.look(scene.aws(), HostedRecord.type(value));
     }
 
     private Entry entry(String value, String note) {

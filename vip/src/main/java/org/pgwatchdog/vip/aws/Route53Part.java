@@ -1,18 +1,18 @@
 package org.pgwatchdog.vip.aws;
 
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
+import org.pgwatchdog.vip.aws.api.DnsName;
 import org.pgwatchdog.vip.aws.api.DnsRecord;
 import org.pgwatchdog.vip.aws.api.FaultKind;
-import org.pgwatchdog.vip.aws.api.HostedZone;
 import org.pgwatchdog.vip.aws.api.RecordChange;
 import org.pgwatchdog.vip.aws.api.RecordChange.Action;
 import org.pgwatchdog.vip.aws.api.RecordTraits;
@@ -45,16 +45,16 @@ final class Route53Part implements AwsPart {
     private static final MonitorId MONITOR = MonitorId.of(MonitorKind.RECORD);
 
     private final Route53Settings settings;
-    private final AwsClients clients;
-    private final CallTries tries;
+    private final HostedRecord hosted;
+    private final Caller caller;
     private final Changes made = new Changes();
     private final LaterTerms laterTerms = new LaterTerms();
     private @Nullable NameWatch names;
 
-    Route53Part(Route53Settings settings, AwsClients clients, CallTries tries) {
+    Route53Part(Route53Settings settings, Caller caller) {
         this.settings = settings;
-        this.clients = clients;
-        this.tries = tries;
+        this.hosted = new HostedRecord(settings);
+        this.caller = caller;
     }
 
     @Override
@@ -64,20 +64,18 @@ final class Route53Part implements AwsPart {
 
     @Override
     public PartOutcome acquire(Place here, Deadline deadline, WritePermit permit) {
-        String value = value(here);
+        String value = hosted.value(here);
         if (value.isEmpty()) {
             return PartOutcome.failed(noAddress());
         }
-        return switch (set(record(value), deadline, permit, made)) {
-            case ApiResult.Failed<String>(ApiFault fault) ->
-                    PartOutcome.failed(AwsProblem.of(fault));
-            case ApiResult.Done<String>(var id) ->
-                    PartOutcome.done(
-                            settings.record()
-                                    + " says "
-                                    + value
-                                    + (inSync(id, deadline) ? " everywhere" : ", still spreading"));
-        };
+        return PartOutcome.after(
+                set(value, deadline, permit),
+                id ->
+                        PartOutcome.done(
+                                says(value)
+                                        + (inSync(id, deadline)
+                                                ? " everywhere"
+                                                : ", still spreading")));
     }
 
     /// Sets the record to this address.
@@ -99,12 +97,10 @@ final class Route53Part implements AwsPart {
         // Overwriting works without a read. If the read fails, only the other properties of the
         // record are lost.
         Deadline look = deadline.atMost(deadline.remaining().dividedBy(3));
-        ApiResult<Optional<DnsRecord>> read =
-                record(wanted.type(), look.atMost(AwsLimits.READ_BACK_MAX));
         Optional<DnsRecord> now =
-                read instanceof ApiResult.Done<Optional<DnsRecord>>(var found)
-                        ? found
-                        : Optional.empty();
+                hosted.look(caller.until(look.atMost(AwsLimits.READ_BACK_MAX)), wanted.type())
+                        .answer()
+                        .orElse(Optional.empty());
         return shared(now)
                 .map(ApiResult::<String>failed)
                 .orElseGet(() ->
@@ -173,8 +169,7 @@ final class Route53Part implements AwsPart {
                             deadline,
                             permit,
                             noted);
-            if (!(last instanceof ApiResult.Failed<String>(ApiFault fault))
-                    || fault.kind() != FaultKind.CONFLICT) {
+            if (!last.failedWith(FaultKind.CONFLICT)) {
                 return last;
             }
         }
@@ -185,14 +180,7 @@ final class Route53Part implements AwsPart {
     /// leader.
     private boolean isOfFormerCluster(OwnerText owner, Deadline deadline, WritePermit permit) {
         while (laterTerms.mayBeOurs(owner, permit)) {
-            if (!permit.getAsBoolean()
-                    || deadline.remaining().compareTo(AwsLimits.PAUSE_MAX) <= 0) {
-                return false;
-            }
-            try {
-                deadline.pace().pause(AwsLimits.PAUSE_MAX);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
+            if (!permit.getAsBoolean() || !deadline.pause(AwsLimits.PAUSE_MAX)) {
                 return false;
             }
         }
@@ -220,28 +208,14 @@ final class Route53Part implements AwsPart {
 
     private ApiResult<String> change(
             List<RecordChange> changes, Deadline deadline, WritePermit permit, Changes noted) {
-        String comment = "pgwatchdog term " + permit.term();
-        return tries.write(
-                deadline,
-                permit,
-                terms ->
-                        noted.note(
-                                MONITOR,
-                                clients.route53()
-                                        .change(settings.zoneId(), changes, comment, terms)));
+        AwsCalls aws = caller.changing(MONITOR, noted, deadline, permit);
+        return hosted.change(aws, changes, "pgwatchdog term " + permit.term());
     }
 
     /// @param id empty if nothing had to be changed
     private boolean inSync(String id, Deadline deadline) {
-        if (id.isEmpty()) {
-            return false;
-        }
         Deadline end = deadline.atMost(AwsLimits.IN_SYNC_WAIT_MAX);
-        return Polled.until(
-                        end,
-                        left -> tries.read(left, terms -> clients.route53().inSync(id, terms)),
-                        done -> done)
-                .satisfied();
+        return !id.isEmpty() && hosted.awaitSync(caller, id, end, AwsLimits.PAUSE_MAX);
     }
 
     @Override
@@ -255,14 +229,13 @@ final class Route53Part implements AwsPart {
         if (!settings.deleteOnRelease()) {
             return PartOutcome.done("the record is left for the next leader to change");
         }
-        String value = value(here);
-        ApiResult<Pair> read = read(record(value).type(), deadline);
-        if (!(read instanceof ApiResult.Done<Pair>(Pair now))) {
-            return switch (read) {
-                case ApiResult.Failed<Pair>(var fault) -> PartOutcome.failed(AwsProblem.of(fault));
-                case ApiResult.Done<Pair> _ -> throw new IllegalStateException("sorted out above");
-            };
-        }
+        String value = hosted.value(here);
+        return PartOutcome.after(
+                read(HostedRecord.type(value), deadline), now -> delete(now, value, deadline));
+    }
+
+    /// Deletes the record if it has this node's address, and the text record if that names this node.
+    private PartOutcome delete(Pair now, String value, Deadline deadline) {
         if (now.record().filter(record -> record.says(value)).isEmpty()) {
             return PartOutcome.done(settings.record() + " does not say " + value + " any more");
         }
@@ -275,22 +248,11 @@ final class Route53Part implements AwsPart {
                                 .isPresent())
                 .ifPresent(text -> changes.add(new RecordChange(Action.DELETE, text)));
         ApiResult<String> deleted =
-                tries.read(
-                        deadline,
-                        terms ->
-                                clients.route53()
-                                        .change(
-                                                settings.zoneId(),
-                                                changes,
-                                                "pgwatchdog released it",
-                                                terms));
-        return switch (deleted) {
-            case ApiResult.Failed<String>(ApiFault fault) when fault.kind() != FaultKind.CONFLICT ->
-                    PartOutcome.failed(AwsProblem.of(fault));
-            case ApiResult.Failed<String> _ ->
-                    PartOutcome.done(settings.record() + " was changed by the next leader");
-            case ApiResult.Done<String> _ -> PartOutcome.done(settings.record() + " is deleted");
-        };
+                hosted.change(caller.until(deadline), changes, "pgwatchdog released it");
+        return deleted.failedWith(FaultKind.CONFLICT)
+                ? PartOutcome.done(settings.record() + " was changed by the next leader")
+                : PartOutcome.after(
+                        deleted, _ -> PartOutcome.done(settings.record() + " is deleted"));
     }
 
     @Override
@@ -305,14 +267,13 @@ final class Route53Part implements AwsPart {
     }
 
     private List<Sighting> sightings(Place here, Deadline deadline) {
-        String value = value(here);
+        String value = hosted.value(here);
         if (value.isEmpty()) {
             return List.of(new Sighting.Unclear(MONITOR, noAddress().finding()));
         }
-        ApiResult<Optional<DnsRecord>> read = record(record(value).type(), deadline);
-        return switch (read) {
+        return switch (hosted.look(caller.until(deadline), HostedRecord.type(value))) {
             case ApiResult.Failed<Optional<DnsRecord>>(var fault) ->
-                    List.of(new Sighting.Unclear(MONITOR, AwsProblem.of(fault).finding()));
+                    List.of(Survey.unclear(MONITOR, fault));
             case ApiResult.Done<Optional<DnsRecord>>(var record) -> {
                 var sightings = new ArrayList<Sighting>();
                 sightings.add(sighting(record, value));
@@ -337,20 +298,18 @@ final class Route53Part implements AwsPart {
                     "");
         }
         if (record.get().says(value)) {
-            return new Sighting.Here(MONITOR, settings.record() + " says " + value);
+            return new Sighting.Here(MONITOR, says(value));
         }
-        String says = record.get().text();
+        String other = record.get().text();
         return new Sighting.Away(
                 MONITOR,
-                says,
+                other,
                 false,
                 new AwsProblem(
                                 Code.CHANGED,
                                 "IP address different from the setting is registered in Amazon"
                                         + " Route 53: "
-                                        + settings.record()
-                                        + " says "
-                                        + says,
+                                        + says(other),
                                 "find out who changed it: another cluster with the same record, or"
                                         + " a script")
                         .finding(),
@@ -359,106 +318,63 @@ final class Route53Part implements AwsPart {
 
     @Override
     public Mended repair(MonitorId what, Place here, Deadline deadline, WritePermit permit) {
-        String value = value(here);
+        String value = hosted.value(here);
         var repaired = new Changes();
         ApiResult<String> result = set(record(value), deadline, permit, repaired);
-        return AwsPart.mended(result, settings.record() + " says " + value, repaired.of(MONITOR));
+        return AwsPart.mended(result, says(value), repaired.of(MONITOR));
     }
 
     private synchronized NameWatch names(String value) {
         NameWatch known = names;
         if (known == null) {
-            known = new NameWatch(settings, record(value).type() == RecordType.AAAA);
+            known = new NameWatch(settings, HostedRecord.type(value) == RecordType.AAAA);
             names = known;
         }
         return known;
     }
 
     private List<AwsProblem> zoneProblems(Place here, Deadline deadline) {
-        ApiResult<HostedZone> zone =
-                tries.read(deadline, terms -> clients.route53().zone(settings.zoneId(), terms));
-        return switch (zone) {
-            case ApiResult.Failed<HostedZone>(var fault) -> List.of(AwsProblem.of(fault));
-            case ApiResult.Done<HostedZone>(var found) -> problems(found, here);
-        };
-    }
-
-    private String value(Place here) {
-        return settings.address().orElse(here.privateIp());
+        return AwsProblem.in(
+                hosted.zone(caller.until(deadline)),
+                zone ->
+                        Stream.of(hosted.outside(zone), hosted.hidden(zone, here.vpcId()))
+                                .flatMap(Optional::stream)
+                                .toList());
     }
 
     private static AwsProblem noAddress() {
-        return new AwsProblem(
-                Code.MISPLACED,
-                "this node's private address is not known",
-                "set aws_route53_address");
+        return HostedRecord.noValue("set aws_route53_address");
     }
 
-    private List<AwsProblem> problems(HostedZone zone, Place here) {
-        var problems = new ArrayList<AwsProblem>();
-        if (!settings.record().within(zone.name())) {
-            problems.add(
-                    new AwsProblem(
-                            Code.MISPLACED,
-                            settings.record() + " does not belong to the zone " + zone.name(),
-                            "correct aws_route53_record or aws_route53_zone_id"));
-        }
-        if (zone.privateZone()
-                && !here.vpcId().isEmpty()
-                && !zone.vpcIds().contains(here.vpcId())) {
-            problems.add(
-                    new AwsProblem(
-                            Code.UNRESOLVED,
-                            "the private zone "
-                                    + zone.name()
-                                    + " is not associated with "
-                                    + here.vpcId(),
-                            "associate it: aws route53 associate-vpc-with-hosted-zone"));
-        }
-        return problems;
-    }
-
-    private ApiResult<Optional<DnsRecord>> record(RecordType type, Deadline deadline) {
-        return tries.read(
-                deadline,
-                terms ->
-                        clients.route53()
-                                .record(settings.zoneId(), settings.record(), type, terms));
+    private String says(String value) {
+        return settings.record() + " says " + value;
     }
 
     private ApiResult<Pair> read(RecordType type, Deadline deadline) {
-        return record(type, deadline)
+        AwsCalls aws = caller.until(deadline);
+        return hosted.look(aws, type)
                 .then(record ->
-                        tries.read(
-                                        deadline,
-                                        terms ->
-                                                clients.route53()
-                                                        .record(
-                                                                settings.zoneId(),
-                                                                settings.record()
-                                                                        .child("_pgwatchdog"),
-                                                                RecordType.TXT,
-                                                                terms))
+                        hosted.look(aws, textName(), RecordType.TXT)
                                 .map(text -> noted(new Pair(record, text))));
     }
 
     private Pair noted(Pair read) {
-        read.owner().ifPresent(owner -> laterTerms.note(owner, tries.pace().nanos()));
+        read.owner().ifPresent(owner -> laterTerms.note(owner, caller.tries().pace().nanos()));
         return read;
     }
 
     private DnsRecord record(String value) {
-        boolean ipv6 = InetAddress.ofLiteral(value).getAddress().length > 4;
         return new DnsRecord(
-                settings.record(),
-                ipv6 ? RecordType.AAAA : RecordType.A,
-                settings.ttl(),
-                List.of(value));
+                settings.record(), HostedRecord.type(value), settings.ttl(), List.of(value));
+    }
+
+    private DnsName textName() {
+        return settings.record().child("_pgwatchdog");
     }
 
     private DnsRecord textRecord(OwnerText owner) {
         return new DnsRecord(
-                settings.record().child("_pgwatchdog"),
+                textName(),
                 RecordType.TXT,
                 Duration.ofSeconds(Math.max(1, settings.ttl().toSeconds())),
                 List.of(owner.text()));

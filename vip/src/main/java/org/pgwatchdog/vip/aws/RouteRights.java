@@ -88,13 +88,10 @@ final class RouteRights {
                 clients.routes()
                         .replaceRoute(
                                 route(table, here), CallTerms.within(end.remaining()).asDryRun());
-        Optional<ApiFault> fault =
-                answer instanceof ApiResult.Failed<Unit>(ApiFault failed)
-                        ? Optional.of(failed)
-                        : Optional.empty();
-        if (fault.filter(one -> one.kind() == FaultKind.DENIED).isPresent()) {
-            denied.put(table, AwsProblem.of(fault.get()));
-        } else if (fault.filter(one -> one.kind() != FaultKind.DRY_RUN_PASSED).isEmpty()) {
+        Optional<ApiFault> fault = answer.failure();
+        if (answer.failedWith(FaultKind.DENIED)) {
+            denied.put(table, AwsProblem.of(fault.orElseThrow()));
+        } else if (fault.isEmpty() || answer.failedWith(FaultKind.DRY_RUN_PASSED)) {
             denied.remove(table);
         }
     }

@@ -12,21 +12,20 @@ import org.pgwatchdog.vip.aws.StepReport.Entry;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.FaultKind;
-import org.pgwatchdog.vip.aws.api.NetworkInterface;
 import org.pgwatchdog.vip.aws.api.RouteTable;
 import org.pgwatchdog.vip.aws.api.TableQuery;
 
 /// The steps of [AwsSteps] with route tables. Each table is handled separately and gives one entry or problem.
 final class RouteSteps {
     private final RouteTableSettings settings;
-    private final InetAddress vip;
+    private final RouteTables routes;
     private final String cidr;
     private final Scene scene;
 
     RouteSteps(RouteTableSettings settings, InetAddress vip, Scene scene) {
         this.settings = settings;
-        this.vip = vip;
-        this.cidr = Cidr.only(vip);
+        this.routes = new RouteTables(settings, vip);
+        this.cidr = routes.cidr();
         this.scene = scene;
     }
 
@@ -36,18 +35,16 @@ final class RouteSteps {
     }
 
     StepReport replace() {
-        List<RouteTable> tables = List.of();
-        switch (read()) {
-            case ApiResult.Failed<List<RouteTable>>(var fault) -> {
-                // Tables that are given by id can be set without having been read.
-                if (settings.tableIds().isEmpty() || !isAnswer(fault)) {
-                    return StepReport.failed(AwsProblem.of(fault));
-                }
-            }
-            case ApiResult.Done<List<RouteTable>>(var found) -> tables = found;
+        ApiResult<List<RouteTable>> read = read();
+        // If AWS rejects the read, tables that are given by id can still be set.
+        if (read instanceof ApiResult.Failed<?>(ApiFault fault)
+                && (settings.tableIds().isEmpty()
+                        || !fault.is(FaultKind.NOT_FOUND, FaultKind.DENIED, FaultKind.INVALID))) {
+            return StepReport.failed(AwsProblem.of(fault));
         }
+        List<RouteTable> tables = read.answer().orElse(List.of());
         if (tables.isEmpty() && settings.tableIds().isEmpty()) {
-            return StepReport.failed(none(Code.MISPLACED, "no route table: "));
+            return none(noTable());
         }
         List<AwsProblem> inside = inside(tables);
         if (!inside.isEmpty()) {
@@ -64,7 +61,8 @@ final class RouteSteps {
                 new RouteTableSettings(
                         ids, "", Optional.empty(), settings.createMissing(), false, false);
         Map<String, TableOutcome> outcomes =
-                part(exactly).point(ids, scene.here(), scene.deadline(), scene.permit());
+                new RouteTablePart(new RouteTables(exactly, routes.vip()), scene.caller())
+                        .point(ids, scene.here(), scene.deadline(), scene.permit());
         var entries = new ArrayList<Entry>();
         var problems = new ArrayList<AwsProblem>();
         for (TableOutcome outcome : outcomes.values()) {
@@ -82,14 +80,13 @@ final class RouteSteps {
     }
 
     StepReport show() {
-        return switch (read()) {
-            case ApiResult.Failed<List<RouteTable>>(var fault) ->
-                    StepReport.failed(AwsProblem.of(fault));
-            case ApiResult.Done<List<RouteTable>>(var tables) when tables.isEmpty() ->
-                    StepReport.failed(none(Code.MISPLACED, "no route table: "));
-            case ApiResult.Done<List<RouteTable>>(var tables) ->
-                    new StepReport(tables.stream().map(this::shown).toList(), List.of());
-        };
+        return StepReport.after(
+                read(),
+                tables ->
+                        tables.isEmpty()
+                                ? none(noTable())
+                                : new StepReport(
+                                        tables.stream().map(this::shown).toList(), List.of()));
     }
 
     private Entry shown(RouteTable table) {
@@ -109,14 +106,12 @@ final class RouteSteps {
     }
 
     StepReport check() {
-        return switch (read()) {
-            case ApiResult.Failed<List<RouteTable>>(var fault) ->
-                    StepReport.failed(AwsProblem.of(fault));
-            case ApiResult.Done<List<RouteTable>>(var tables) when tables.isEmpty() ->
-                    StepReport.failed(
-                            none(Code.CHANGED, "The routing for the VIP was changed: none of "));
-            case ApiResult.Done<List<RouteTable>>(var tables) -> checked(tables);
-        };
+        var gone =
+                new AwsProblem(
+                        Code.CHANGED,
+                        "The routing for the VIP was changed: none of " + query().text(),
+                        noTable().remedy());
+        return StepReport.after(read(), tables -> tables.isEmpty() ? none(gone) : checked(tables));
     }
 
     private StepReport checked(List<RouteTable> tables) {
@@ -135,54 +130,31 @@ final class RouteSteps {
     }
 
     private List<AwsProblem> sourceDestCheck() {
-        String eni = scene.here().interfaceId();
-        ApiResult<NetworkInterface> read =
-                scene.tries()
-                        .read(
-                                scene.deadline(),
-                                terms -> scene.clients().ec2().networkInterface(eni, terms));
-        return switch (read) {
-            case ApiResult.Failed<NetworkInterface>(var fault) -> List.of(AwsProblem.of(fault));
-            case ApiResult.Done<NetworkInterface>(var found) ->
-                    found.sourceDestCheck()
-                            ? List.of(RouteConditions.sourceDestCheck(eni))
-                            : List.of();
-        };
+        var eni = new Eni(scene.here().interfaceId());
+        return AwsProblem.in(
+                eni.look(scene.aws()),
+                found -> found.sourceDestCheck() ? List.of(eni.dropsPackets()) : List.of());
     }
 
     StepReport delete() {
-        return switch (read()) {
-            case ApiResult.Failed<List<RouteTable>>(var fault) ->
-                    StepReport.failed(AwsProblem.of(fault));
-            case ApiResult.Done<List<RouteTable>>(var tables) ->
-                    ParallelCalls.each(tables, AwsLimits.PARALLEL_TABLES_MAX, this::deleted)
-                            .stream()
-                            .reduce(new StepReport(List.of(), List.of()), StepReport::and);
-        };
+        return StepReport.after(
+                read(),
+                tables ->
+                        ParallelCalls.each(tables, AwsLimits.PARALLEL_TABLES_MAX, this::deleted)
+                                .stream()
+                                .reduce(new StepReport(List.of(), List.of()), StepReport::and));
     }
 
     private StepReport deleted(RouteTable table) {
-        Optional<RouteTable.Route> route = table.routeTo(cidr);
-        String target = route.map(RouteTable.Route::text).orElse("no route");
-        if (route.filter(found -> found.interfaceId().equals(scene.here().interfaceId()))
-                .isEmpty()) {
+        String target = table.routeTo(cidr).map(RouteTable.Route::text).orElse("no route");
+        if (!routes.names(table, scene.here().interfaceId())) {
             return StepReport.done(
                     entry(table.id(), target, " (left alone)", Map.of("deleted", "false")));
         }
-        return part(settings)
-                .delete(table.id(), scene.deadline())
+        Entry deleted = entry(table.id(), target, " (deleted)", Map.of("deleted", "true"));
+        return routes.release(scene.aws(), table.id())
                 .map(StepReport::failed)
-                .orElseGet(() ->
-                        StepReport.done(
-                                entry(
-                                        table.id(),
-                                        target,
-                                        " (deleted)",
-                                        Map.of("deleted", "true"))));
-    }
-
-    private RouteTablePart part(RouteTableSettings of) {
-        return new RouteTablePart(of, vip, scene.clients(), scene.tries());
+                .orElse(StepReport.done(deleted));
     }
 
     private Entry entry(String table, String target, String note, Map<String, String> more) {
@@ -196,77 +168,42 @@ final class RouteSteps {
     }
 
     private ApiResult<List<RouteTable>> read() {
-        TableQuery query = query();
-        return scene.tries()
-                .read(
-                        scene.deadline(),
-                        terms -> scene.clients().routes().routeTables(query, terms));
+        return routes.look(scene.aws(), query());
     }
 
     private TableQuery query() {
-        return settings.query(cidr, scene.here().vpcId());
+        return routes.query(scene.here().vpcId());
     }
 
-    /// The problems of the address in the VPCs of these tables. A VPC that cannot be read does not prevent the change.
+    private AwsProblem noTable() {
+        return routes.noTable(scene.here().vpcId());
+    }
+
+    /// The problems of the address in the VPCs of these tables.
     private List<AwsProblem> inside(List<RouteTable> tables) {
         return tables.stream()
                 .map(RouteTable::vpcId)
                 .distinct()
-                .flatMap(vpc -> RouteConditions.inside(vip, cidrs(vpc), vpc).stream())
+                .flatMap(vpc -> VpcRanges.inside(routes.vip(), scene.aws(), vpc).stream())
                 .toList();
     }
 
-    private List<String> cidrs(String vpc) {
-        ApiResult<List<String>> read =
-                scene.tries()
-                        .read(
-                                scene.deadline(),
-                                terms -> scene.clients().ec2().vpcCidrs(vpc, terms));
-        return switch (read) {
-            case ApiResult.Done<List<String>>(var found) -> found;
-            case ApiResult.Failed<List<String>> _ -> List.of();
-        };
-    }
-
-    /// The problem that no table matches the settings. Names a better reason if there is one: the VPC does not exist,
+    /// The report that no table matches the settings. Names a better reason if there is one: the VPC does not exist,
     /// or the address lies inside it, so that AWS allows no route to it.
-    private AwsProblem none(Code code, String words) {
-        TableQuery query = query();
-        var plain =
-                new AwsProblem(
-                        code,
-                        words + query.text(),
-                        "create a route to " + cidr + " in each table that shall lead to the VIP");
-        if (!(query instanceof TableQuery.HoldingRoute(var vpc, var _))) {
-            return plain;
+    private StepReport none(AwsProblem plain) {
+        if (!(query() instanceof TableQuery.HoldingRoute(var vpc, var _))) {
+            return StepReport.failed(plain);
         }
-        return switch (scene.tries()
-                .read(scene.deadline(), terms -> scene.clients().ec2().vpcCidrs(vpc, terms))) {
-            case ApiResult.Failed<List<String>>(ApiFault fault) ->
-                    fault.kind() == FaultKind.NOT_FOUND ? AwsProblem.of(fault) : plain;
-            case ApiResult.Done<List<String>>(var cidrs) ->
-                    RouteConditions.inside(vip, cidrs, vpc).stream().findFirst().orElse(plain);
-        };
-    }
-
-    /// Whether AWS answered and rejected the request.
-    private static boolean isAnswer(ApiFault fault) {
-        return switch (fault.kind()) {
-            case NOT_FOUND, DENIED, INVALID -> true;
-            case NO_ROUTE,
-                    ROUTE_EXISTS,
-                    TAKEN,
-                    CONFLICT,
-                    THROTTLED,
-                    BUSY,
-                    CREDENTIALS,
-                    NO_CREDENTIALS,
-                    CLOCK,
-                    UNREACHABLE,
-                    TIMED_OUT,
-                    DRY_RUN_PASSED,
-                    WITHHELD ->
-                    false;
-        };
+        return StepReport.failed(
+                VpcRanges.look(scene.aws(), vpc)
+                        .fold(
+                                ranges ->
+                                        VpcRanges.inside(routes.vip(), ranges, vpc).stream()
+                                                .findFirst()
+                                                .orElse(plain),
+                                fault ->
+                                        fault.is(FaultKind.NOT_FOUND)
+                                                ? AwsProblem.of(fault)
+                                                : plain));
     }
 }

@@ -1,6 +1,5 @@
 package org.pgwatchdog.vip.aws;
 
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -8,9 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.pgwatchdog.vip.aws.AwsProblem.Code;
-import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
+import org.pgwatchdog.vip.aws.api.FaultKind;
 import org.pgwatchdog.vip.aws.api.RouteTable;
 import org.pgwatchdog.vip.aws.api.TableQuery;
 import org.pgwatchdog.vip.drift.Finding;
@@ -36,10 +34,9 @@ final class RouteTablePart implements AwsPart {
     private static final MonitorId ALL = MonitorId.of(MonitorKind.ROUTE);
 
     private final RouteTableSettings settings;
-    private final InetAddress address;
+    private final RouteTables routes;
     private final String cidr;
-    private final AwsClients clients;
-    private final CallTries tries;
+    private final Caller caller;
     private final RouteWatch watch;
     private final RouteConditions conditions;
     private final RouteRights rights;
@@ -47,26 +44,19 @@ final class RouteTablePart implements AwsPart {
     private volatile List<String> known = List.of();
 
     /// A part that ignores through which interface this host answers.
-    RouteTablePart(
-            RouteTableSettings settings, InetAddress address, AwsClients clients, CallTries tries) {
-        this(settings, address, clients, tries, (_, _) -> Optional.empty());
+    RouteTablePart(RouteTables routes, Caller caller) {
+        this(routes, caller, (_, _) -> Optional.empty());
     }
 
     /// @param answers finds the interface through which this host answers
-    RouteTablePart(
-            RouteTableSettings settings,
-            InetAddress address,
-            AwsClients clients,
-            CallTries tries,
-            AnswerInterface answers) {
-        this.settings = settings;
-        this.address = address;
-        this.cidr = Cidr.only(address);
-        this.clients = clients;
-        this.tries = tries;
-        this.watch = new RouteWatch(cidr, clients, tries, settings.createsRoutes());
-        this.conditions = new RouteConditions(settings, address, clients, tries, answers);
-        this.rights = new RouteRights(cidr, clients);
+    RouteTablePart(RouteTables routes, Caller caller, AnswerInterface answers) {
+        this.routes = routes;
+        this.settings = routes.settings();
+        this.cidr = routes.cidr();
+        this.caller = caller;
+        this.watch = new RouteWatch(routes, caller);
+        this.conditions = new RouteConditions(routes, caller, answers);
+        this.rights = new RouteRights(cidr, caller.clients());
     }
 
     @Override
@@ -81,20 +71,16 @@ final class RouteTablePart implements AwsPart {
             return PartOutcome.failed(misplaced.getFirst());
         }
         List<String> first = settings.tableIds().isEmpty() ? known : settings.tableIds();
-        if (first.isEmpty()) {
-            switch (read(here, deadline)) {
-                case ApiResult.Failed<List<RouteTable>>(var fault) -> {
-                    return PartOutcome.failed(AwsProblem.of(fault));
-                }
-                case ApiResult.Done<List<RouteTable>>(var tables) -> {
-                    if (tables.isEmpty()) {
-                        return PartOutcome.failed(noTables(here));
-                    }
-                    first = ids(tables);
-                }
-            }
+        if (!first.isEmpty()) {
+            return summary(here, point(first, here, deadline, permit).values());
         }
-        return summary(here, point(first, here, deadline, permit).values());
+        return PartOutcome.after(
+                read(here, deadline),
+                tables ->
+                        tables.isEmpty()
+                                ? PartOutcome.failed(routes.noTable(here.vpcId()))
+                                : summary(
+                                        here, point(ids(tables), here, deadline, permit).values()));
     }
 
     /// Points these tables, and all others that the settings select, at this node. Returns the result of each.
@@ -115,9 +101,7 @@ final class RouteTablePart implements AwsPart {
         ParallelCalls.each(
                         List.copyOf(tables),
                         AwsLimits.PARALLEL_TABLES_MAX,
-                        table ->
-                                watch.setter(table, changes)
-                                        .set(table, cidr, here.interfaceId(), deadline, permit))
+                        table -> watch.point(table, here, changes, deadline, permit))
                 .forEach(outcome -> outcomes.put(outcome.tableId(), outcome));
     }
 
@@ -131,8 +115,7 @@ final class RouteTablePart implements AwsPart {
                     && outcomes.values().stream().noneMatch(TableOutcome::maybeSet)) {
                 return;
             }
-            ApiResult<List<RouteTable>> read =
-                    tries.read(end, terms -> clients.routes().routeTables(query, terms));
+            ApiResult<List<RouteTable>> read = routes.look(caller.until(end), query);
             if (!(read instanceof ApiResult.Done<List<RouteTable>>(var tables))) {
                 return;
             }
@@ -147,7 +130,7 @@ final class RouteTablePart implements AwsPart {
             } else if (outcomes.values().stream().allMatch(TableOutcome::settled)) {
                 return;
             }
-            if (!pause(end, round)) {
+            if (!end.pause(AwsLimits.PAUSE_MAX.dividedBy(8 >> Math.min(round - 1, 3)))) {
                 outcomes.replaceAll((_, outcome) -> outcome.unsettledIsChanged());
                 return;
             }
@@ -166,20 +149,6 @@ final class RouteTablePart implements AwsPart {
                         .toList();
         // The call fails for all tables if one id does not exist.
         return new TableQuery.ByIds(set.isEmpty() ? all : set);
-    }
-
-    private boolean pause(Deadline end, int round) {
-        var pause = AwsLimits.PAUSE_MAX.dividedBy(Math.max(1, 8 >> Math.min(round - 1, 3)));
-        if (end.remaining().compareTo(pause) <= 0 || Thread.currentThread().isInterrupted()) {
-            return false;
-        }
-        try {
-            end.pace().pause(pause);
-            return true;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
     }
 
     private PartOutcome summary(Place here, Collection<TableOutcome> outcomes) {
@@ -215,21 +184,13 @@ final class RouteTablePart implements AwsPart {
         if (!settings.deleteOnRelease()) {
             return PartOutcome.done("the routes are left for the next leader to replace");
         }
-        return switch (read(here, deadline)) {
-            case ApiResult.Failed<List<RouteTable>>(var fault) ->
-                    PartOutcome.failed(AwsProblem.of(fault));
-            case ApiResult.Done<List<RouteTable>>(var tables) -> delete(tables, here, deadline);
-        };
+        return PartOutcome.after(read(here, deadline), tables -> delete(tables, here, deadline));
     }
 
     private PartOutcome delete(List<RouteTable> tables, Place here, Deadline deadline) {
         List<String> ours =
                 tables.stream()
-                        .filter(table ->
-                                table.routeTo(cidr)
-                                        .filter(route ->
-                                                route.interfaceId().equals(here.interfaceId()))
-                                        .isPresent())
+                        .filter(table -> routes.names(table, here.interfaceId()))
                         .map(RouteTable::id)
                         .toList();
         if (ours.isEmpty()) {
@@ -237,40 +198,14 @@ final class RouteTablePart implements AwsPart {
         }
         List<Optional<AwsProblem>> results =
                 ParallelCalls.each(
-                        ours, AwsLimits.PARALLEL_TABLES_MAX, table -> delete(table, deadline));
+                        ours,
+                        AwsLimits.PARALLEL_TABLES_MAX,
+                        table -> routes.release(caller.until(deadline), table));
         List<AwsProblem> problems = results.stream().flatMap(Optional::stream).toList();
         return new PartOutcome(
                 problems.isEmpty(),
                 ours.size() - problems.size() + " of our routes deleted",
                 problems);
-    }
-
-    /// Deletes the route, whatever its target. It is no problem if there is none.
-    Optional<AwsProblem> delete(String table, Deadline deadline) {
-        return switch (tries.read(
-                deadline, terms -> clients.routes().deleteRoute(table, cidr, terms))) {
-            case ApiResult.Done<?> _ -> Optional.empty();
-            case ApiResult.Failed<?>(ApiFault fault) ->
-                    switch (fault.kind()) {
-                        case NO_ROUTE -> Optional.empty();
-                        case ROUTE_EXISTS,
-                                NOT_FOUND,
-                                TAKEN,
-                                CONFLICT,
-                                THROTTLED,
-                                BUSY,
-                                DENIED,
-                                CREDENTIALS,
-                                NO_CREDENTIALS,
-                                CLOCK,
-                                UNREACHABLE,
-                                TIMED_OUT,
-                                INVALID,
-                                DRY_RUN_PASSED,
-                                WITHHELD ->
-                                Optional.of(AwsProblem.of(fault));
-                    };
-        };
     }
 
     @Override
@@ -291,13 +226,13 @@ final class RouteTablePart implements AwsPart {
                                 ? known.stream().filter(id -> !found.contains(id)).toList()
                                 : List.of();
                 yield tables.isEmpty() && gone.isEmpty()
-                        ? List.of(new Sighting.Unclear(ALL, noTables(here).finding()))
+                        ? List.of(new Sighting.Unclear(ALL, routes.noTable(here.vpcId()).finding()))
                         : watch.sightings(tables, gone, here);
             }
             case ApiResult.Failed<List<RouteTable>>(var fault) ->
-                    RouteWatch.spoilt(fault) && settings.tableIds().size() > 1
+                    fault.is(FaultKind.NOT_FOUND) && settings.tableIds().size() > 1
                             ? watch.oneByOne(settings.tableIds(), here, deadline)
-                            : List.of(new Sighting.Unclear(ALL, AwsProblem.of(fault).finding()));
+                            : List.of(Survey.unclear(ALL, fault));
         };
     }
 
@@ -313,41 +248,35 @@ final class RouteTablePart implements AwsPart {
 
     private List<AwsProblem> problems(
             ApiResult<List<RouteTable>> read, Place here, Deadline deadline) {
-        if (!misplaced(here).isEmpty()) {
-            return conditions.unmet(here, deadline);
-        }
         var problems = new ArrayList<AwsProblem>();
-        switch (read) {
-            case ApiResult.Failed<List<RouteTable>>(var fault) ->
-                    problems.add(AwsProblem.of(fault));
-            case ApiResult.Done<List<RouteTable>>(var tables) -> {
-                if (tables.isEmpty()) {
-                    problems.add(noTables(here));
-                } else if (!settings.createsRoutes()) {
-                    tables.stream()
-                            .filter(table ->
-                                    table.routeTo(cidr).isEmpty() && !watch.hadRoute(table.id()))
-                            .forEach(table -> problems.add(RouteSetter.noRoute(table.id(), cidr)));
-                }
-                problems.addAll(rights.lacking(ids(tables), here, deadline));
-            }
+        if (misplaced(here).isEmpty()) {
+            problems.addAll(AwsProblem.in(read, tables -> unfit(tables, here, deadline)));
         }
         problems.addAll(conditions.unmet(here, deadline));
         return problems;
     }
 
+    /// What would keep an acquire from setting these tables.
+    private List<AwsProblem> unfit(List<RouteTable> tables, Place here, Deadline deadline) {
+        var problems = new ArrayList<AwsProblem>();
+        if (tables.isEmpty()) {
+            problems.add(routes.noTable(here.vpcId()));
+        }
+        tables.stream()
+                .filter(table -> table.routeTo(cidr).isEmpty() && !watch.mayCreate(table.id()))
+                .forEach(table -> problems.add(routes.noRoute(table.id())));
+        problems.addAll(rights.lacking(ids(tables), here, deadline));
+        return problems;
+    }
+
     /// The problem of an address inside the VPC, as far as the metadata tell: AWS accepts no route to it.
     private List<AwsProblem> misplaced(Place here) {
-        return RouteConditions.inside(address, here.vpcCidrs(), here.vpcId());
+        return VpcRanges.inside(routes.vip(), here.vpcCidrs(), here.vpcId());
     }
 
     private ApiResult<List<RouteTable>> read(Place here, Deadline deadline) {
-        TableQuery query = query(here);
-        ApiResult<List<RouteTable>> read =
-                tries.read(deadline, terms -> clients.routes().routeTables(query, terms));
-        if (read instanceof ApiResult.Done<List<RouteTable>>(var tables)) {
-            remember(here, tables);
-        }
+        ApiResult<List<RouteTable>> read = routes.look(caller.until(deadline), query(here));
+        read.answer().ifPresent(tables -> remember(here, tables));
         return read;
     }
 
@@ -359,14 +288,7 @@ final class RouteTablePart implements AwsPart {
     }
 
     private TableQuery query(Place here) {
-        return settings.query(cidr, here.vpcId());
-    }
-
-    private AwsProblem noTables(Place here) {
-        return new AwsProblem(
-                Code.MISPLACED,
-                "no route table: " + query(here).text(),
-                "create a route to " + cidr + " in each table that shall lead to the VIP");
+        return routes.query(here.vpcId());
     }
 
     private static List<String> ids(List<RouteTable> tables) {

@@ -6,12 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
-import org.pgwatchdog.vip.aws.AwsProblem.Code;
-import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
-import org.pgwatchdog.vip.aws.api.FaultKind;
 import org.pgwatchdog.vip.aws.api.RouteTable;
-import org.pgwatchdog.vip.aws.api.TableQuery;
 import org.pgwatchdog.vip.drift.Mended;
 import org.pgwatchdog.vip.drift.MonitorId;
 import org.pgwatchdog.vip.drift.MonitorKind;
@@ -22,17 +18,15 @@ import org.pgwatchdog.vip.drift.Sighting;
 /// A route that this node has seen in a table is created again if it vanishes, whatever `aws_create_missing_route`
 /// says: that setting is about tables that never had the route. Thread-safe.
 final class RouteWatch {
+    private final RouteTables routes;
     private final String cidr;
-    private final AwsClients clients;
-    private final CallTries tries;
-    private final boolean createMissing;
+    private final Caller caller;
     private final Set<String> hadRoute = new ConcurrentSkipListSet<>();
 
-    RouteWatch(String cidr, AwsClients clients, CallTries tries, boolean createMissing) {
-        this.cidr = cidr;
-        this.clients = clients;
-        this.tries = tries;
-        this.createMissing = createMissing;
+    RouteWatch(RouteTables routes, Caller caller) {
+        this.routes = routes;
+        this.cidr = routes.cidr();
+        this.caller = caller;
     }
 
     /// Remembers which tables have the route.
@@ -42,9 +36,9 @@ final class RouteWatch {
                 .forEach(table -> hadRoute.add(table.id()));
     }
 
-    /// Whether this node has seen the route in the table.
-    boolean hadRoute(String table) {
-        return hadRoute.contains(table);
+    /// Whether a missing route may be created: if that is allowed, or this node has seen it in the table.
+    boolean mayCreate(String table) {
+        return routes.settings().createsRoutes() || hadRoute.contains(table);
     }
 
     /// One observation for each table.
@@ -61,42 +55,28 @@ final class RouteWatch {
     /// Reads the tables one by one, because a common call fails for all of them if one id does not exist.
     List<Sighting> oneByOne(List<String> tables, Place here, Deadline deadline) {
         return ParallelCalls.each(
-                tables,
-                AwsLimits.PARALLEL_TABLES_MAX,
-                id ->
-                        switch (tries.read(
-                                deadline,
-                                terms ->
-                                        clients.routes()
-                                                .routeTables(
-                                                        new TableQuery.ByIds(List.of(id)),
-                                                        terms))) {
-                            case ApiResult.Failed<List<RouteTable>>(var fault) ->
-                                    new Sighting.Unclear(
-                                            monitor(id), AwsProblem.of(fault).finding());
-                            case ApiResult.Done<List<RouteTable>>(var found) -> {
-                                note(found);
-                                yield sighting(
-                                        id,
-                                        found.stream()
-                                                .findFirst()
-                                                .flatMap(table -> table.routeTo(cidr)),
-                                        here);
-                            }
-                        });
+                tables, AwsLimits.PARALLEL_TABLES_MAX, id -> alone(id, here, deadline));
+    }
+
+    private Sighting alone(String id, Place here, Deadline deadline) {
+        ApiResult<List<RouteTable>> read = routes.look(caller.until(deadline), id);
+        read.answer().ifPresent(this::note);
+        return read.fold(
+                found ->
+                        sighting(
+                                id,
+                                found.stream().findFirst().flatMap(table -> table.routeTo(cidr)),
+                                here),
+                fault -> Survey.unclear(monitor(id), fault));
     }
 
     private Sighting sighting(String table, Optional<RouteTable.Route> route, Place here) {
         if (route.filter(each -> each.leadsTo(here.interfaceId())).isPresent()) {
             return new Sighting.Here(monitor(table), table + " leads to " + here.interfaceId());
         }
-        if (route.isEmpty() && !createMissing && !hadRoute(table)) {
+        if (route.isEmpty() && !mayCreate(table)) {
             return new Sighting.Away(
-                    monitor(table),
-                    "no route at all",
-                    true,
-                    RouteSetter.noRoute(table, cidr).finding(),
-                    "");
+                    monitor(table), "no route at all", true, routes.noRoute(table).finding(), "");
         }
         boolean blackhole = route.filter(RouteTable.Route::blackhole).isPresent();
         String target = route.map(RouteTable.Route::target).orElse("no route at all");
@@ -104,18 +84,8 @@ final class RouteWatch {
                 monitor(table),
                 blackhole ? "blackhole " + target : target,
                 blackhole || route.isEmpty(),
-                new AwsProblem(
-                                Code.CHANGED,
-                                "The routing for the VIP in "
-                                        + table
-                                        + " was changed: it leads to "
-                                        + target
-                                        + (blackhole ? " (blackhole)" : ""),
-                                blackhole
-                                        ? "check that the interface is attached to a running"
-                                                + " instance"
-                                        : "find out who changed it: another cluster with the same"
-                                                + " VIP, or a script")
+                RouteTables.changed(
+                                table, target + (blackhole ? " (blackhole)" : ""), "who changed it")
                         .finding(),
                 route.map(RouteTable.Route::instanceId)
                         .filter(id -> !id.isEmpty())
@@ -124,15 +94,16 @@ final class RouteWatch {
     }
 
     /// Sets the route of this table, and may create it if the table had one or that is allowed.
-    RouteSetter setter(String table, Changes changes) {
-        return new RouteSetter(clients, tries, createMissing || hadRoute(table), changes);
+    TableOutcome point(
+            String table, Place here, Changes made, Deadline deadline, WritePermit permit) {
+        AwsCalls aws = caller.changing(monitor(table), made, deadline, permit);
+        return routes.point(aws, table, here.interfaceId(), mayCreate(table));
     }
 
     /// Points one table at this node.
     Mended repair(String table, Place here, Deadline deadline, WritePermit permit) {
         var made = new Changes();
-        TableOutcome outcome =
-                setter(table, made).set(table, cidr, here.interfaceId(), deadline, permit);
+        TableOutcome outcome = point(table, here, made, deadline, permit);
         return switch (outcome.state()) {
             case ACCEPTED, PROVEN, OVERTURNED, UNKNOWN ->
                     new Mended.Written(
@@ -146,11 +117,6 @@ final class RouteWatch {
                                             .orElseThrow(() -> new IllegalStateException(table)))
                             : new Mended.Withheld();
         };
-    }
-
-    /// Whether a call for several tables failed because one of them does not exist.
-    static boolean spoilt(ApiFault fault) {
-        return fault.kind() == FaultKind.NOT_FOUND;
     }
 
     static MonitorId monitor(String table) {

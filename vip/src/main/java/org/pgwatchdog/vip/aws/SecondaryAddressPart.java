@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
+import org.pgwatchdog.vip.aws.api.Ec2Calls;
 import org.pgwatchdog.vip.aws.api.FaultKind;
 import org.pgwatchdog.vip.aws.api.NetworkInterface;
 import org.pgwatchdog.vip.aws.api.Unit;
@@ -28,17 +29,15 @@ final class SecondaryAddressPart implements AwsPart {
     private static final MonitorId MONITOR = MonitorId.of(MonitorKind.SECONDARY_ADDRESS);
 
     private final InetAddress address;
-    private final AwsClients clients;
+    private final Caller caller;
     private final InstanceMetadata metadata;
-    private final CallTries tries;
+
     private final Changes changes = new Changes();
 
-    SecondaryAddressPart(
-            InetAddress address, AwsClients clients, InstanceMetadata metadata, CallTries tries) {
+    SecondaryAddressPart(InetAddress address, Caller caller, InstanceMetadata metadata) {
         this.address = address;
-        this.clients = clients;
+        this.caller = caller;
         this.metadata = metadata;
-        this.tries = tries;
     }
 
     @Override
@@ -68,24 +67,8 @@ final class SecondaryAddressPart implements AwsPart {
 
     /// Whether the address is assigned to this node although the call failed.
     private boolean isHereAnyway(ApiFault fault, Place here, Deadline deadline) {
-        return switch (fault.kind()) {
-            case INVALID, TAKEN, TIMED_OUT, UNREACHABLE ->
-                    described(here, deadline) instanceof ApiResult.Done<List<String>>(var addresses)
-                            && addresses.contains(ip());
-            case NO_ROUTE,
-                    ROUTE_EXISTS,
-                    NOT_FOUND,
-                    CONFLICT,
-                    THROTTLED,
-                    BUSY,
-                    DENIED,
-                    CREDENTIALS,
-                    NO_CREDENTIALS,
-                    CLOCK,
-                    DRY_RUN_PASSED,
-                    WITHHELD ->
-                    false;
-        };
+        return (fault.outcomeUnknown() || fault.is(FaultKind.INVALID, FaultKind.TAKEN))
+                && described(here, deadline).answer().orElse(List.of()).contains(ip());
     }
 
     /// The addresses of the interface, from the metadata or, if they cannot be read, from the API.
@@ -103,9 +86,8 @@ final class SecondaryAddressPart implements AwsPart {
     }
 
     private ApiResult<List<String>> described(Place here, Deadline deadline) {
-        return tries.read(
-                        deadline,
-                        terms -> clients.ec2().networkInterface(here.interfaceId(), terms))
+        return new Eni(here.interfaceId())
+                .look(caller.until(deadline))
                 .map(NetworkInterface::privateIps);
     }
 
@@ -118,17 +100,14 @@ final class SecondaryAddressPart implements AwsPart {
     public PartOutcome release(Place here, Deadline deadline) {
         changes.forget();
         ApiResult<Unit> gone =
-                tries.read(
-                        deadline,
-                        terms ->
-                                clients.ec2()
-                                        .unassignPrivateAddress(here.interfaceId(), ip(), terms));
-        return switch (gone) {
-            case ApiResult.Failed<Unit>(ApiFault fault) when fault.kind() != FaultKind.INVALID ->
-                    PartOutcome.failed(AwsProblem.of(fault));
-            case ApiResult.Failed<Unit> _, ApiResult.Done<Unit> _ ->
-                    PartOutcome.done(ip() + " is not assigned to " + here.interfaceId());
-        };
+                caller.until(deadline)
+                        .ask(terms ->
+                                ec2().unassignPrivateAddress(here.interfaceId(), ip(), terms));
+        if (gone instanceof ApiResult.Failed<Unit>(ApiFault fault)
+                && !fault.is(FaultKind.INVALID)) {
+            return PartOutcome.failed(AwsProblem.of(fault));
+        }
+        return PartOutcome.done(ip() + " is not assigned to " + here.interfaceId());
     }
 
     @Override
@@ -137,30 +116,23 @@ final class SecondaryAddressPart implements AwsPart {
         if (misplaced.isPresent()) {
             return new Survey(List.of(), List.of(misplaced.get()));
         }
-        return switch (described(here, deadline)) {
-            case ApiResult.Done<List<String>>(var addresses) ->
-                    new Survey(
-                            List.of(
-                                    addresses.contains(ip())
-                                            ? new Sighting.Here(MONITOR, assigned(here))
-                                            : elsewhere(here, deadline)),
-                            List.of());
-            case ApiResult.Failed<List<String>>(var fault) ->
-                    new Survey(
-                            List.of(new Sighting.Unclear(MONITOR, AwsProblem.of(fault).finding())),
-                            List.of(AwsProblem.of(fault)));
-        };
+        ApiResult<Sighting> seen =
+                described(here, deadline)
+                        .map(addresses ->
+                                addresses.contains(ip())
+                                        ? new Sighting.Here(MONITOR, assigned(here))
+                                        : elsewhere(here, deadline));
+        return seen.fold(
+                one -> new Survey(List.of(one), List.of()), fault -> Survey.failed(MONITOR, fault));
     }
 
     /// Finds out which interface has the address, which takes another call.
     private Sighting elsewhere(Place here, Deadline deadline) {
         ApiResult<List<NetworkInterface>> holders =
-                tries.read(
-                        deadline, terms -> clients.ec2().interfacesWith(here.vpcId(), ip(), terms));
+                caller.until(deadline)
+                        .ask(terms -> ec2().interfacesWith(here.vpcId(), ip(), terms));
         Optional<NetworkInterface> holder =
-                holders instanceof ApiResult.Done<List<NetworkInterface>>(var all)
-                        ? all.stream().findFirst()
-                        : Optional.empty();
+                holders.answer().flatMap(all -> all.stream().findFirst());
         boolean nowhere = holder.isEmpty() && holders instanceof ApiResult.Done;
         String target =
                 holder.map(NetworkInterface::id).orElse(nowhere ? "nothing" : "something unknown");
@@ -191,14 +163,8 @@ final class SecondaryAddressPart implements AwsPart {
 
     private ApiResult<Unit> assign(
             Place here, Deadline deadline, WritePermit permit, Changes made) {
-        return tries.write(
-                deadline,
-                permit,
-                terms ->
-                        made.note(
-                                MONITOR,
-                                clients.ec2()
-                                        .assignPrivateAddress(here.interfaceId(), ip(), terms)));
+        return caller.changing(MONITOR, made, deadline, permit)
+                .ask(terms -> ec2().assignPrivateAddress(here.interfaceId(), ip(), terms));
     }
 
     private String assigned(Place here) {
@@ -208,18 +174,14 @@ final class SecondaryAddressPart implements AwsPart {
     private Optional<AwsProblem> misplaced(Place here) {
         return Cidr.parse(here.subnetCidr())
                 .filter(subnet -> !subnet.contains(address))
-                .map(_ ->
-                        new AwsProblem(
-                                Code.MISPLACED,
-                                "The VIP address "
-                                        + ip()
-                                        + " lies outside this node's subnet "
-                                        + here.subnetCidr(),
-                                "put all nodes in one subnet and the VIP into it, or use"
-                                        + " 'aws_route_table'"));
+                .map(_ -> VpcRanges.outside(address, here.subnetCidr()));
     }
 
     private String ip() {
         return address.getHostAddress();
+    }
+
+    private Ec2Calls ec2() {
+        return caller.clients().ec2();
     }
 }

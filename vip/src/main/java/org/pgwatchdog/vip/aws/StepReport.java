@@ -5,6 +5,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import org.pgwatchdog.vip.aws.api.ApiResult;
 
 /// The result of one step of [AwsSteps].
 ///
@@ -37,6 +39,20 @@ public record StepReport(List<Entry> entries, List<AwsProblem> problems, boolean
 
     static StepReport failed(AwsProblem problem) {
         return new StepReport(List.of(), List.of(problem));
+    }
+
+    /// What follows from an answer; a failure if the call failed.
+    static <T> StepReport after(ApiResult<T> result, Function<T, StepReport> next) {
+        return result.fold(next, fault -> failed(AwsProblem.of(fault)));
+    }
+
+    /// The report of a change, with the facts of its one item.
+    static StepReport of(PartOutcome outcome, Map<String, String> facts) {
+        return new StepReport(
+                outcome.evidence().isEmpty()
+                        ? List.of()
+                        : List.of(new Entry(outcome.evidence(), facts)),
+                outcome.problems());
     }
 
     /// Both reports in one, this one first.

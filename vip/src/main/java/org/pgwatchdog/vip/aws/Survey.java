@@ -1,6 +1,8 @@
 package org.pgwatchdog.vip.aws;
 
 import java.util.List;
+import org.pgwatchdog.vip.aws.api.ApiFault;
+import org.pgwatchdog.vip.drift.MonitorId;
 import org.pgwatchdog.vip.drift.Sighting;
 
 /// The result of reading one part of the settings at AWS.
@@ -11,5 +13,14 @@ record Survey(List<Sighting> sightings, List<AwsProblem> problems) {
     Survey {
         sightings = List.copyOf(sightings);
         problems = List.copyOf(problems);
+    }
+
+    /// The result if the one item of a part cannot be read.
+    static Survey failed(MonitorId monitor, ApiFault fault) {
+        return new Survey(List.of(unclear(monitor, fault)), List.of(AwsProblem.of(fault)));
+    }
+
+    static Sighting unclear(MonitorId monitor, ApiFault fault) {
+        return new Sighting.Unclear(monitor, AwsProblem.of(fault).finding());
     }
 }

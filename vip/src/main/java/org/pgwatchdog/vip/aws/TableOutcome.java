@@ -1,8 +1,9 @@
 package org.pgwatchdog.vip.aws;
 
 import java.util.Optional;
-import org.pgwatchdog.vip.aws.AwsProblem.Code;
+import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.RouteTable;
+import org.pgwatchdog.vip.aws.api.Unit;
 
 /// The result of changing one route table.
 ///
@@ -29,8 +30,17 @@ record TableOutcome(
         return new TableOutcome(tableId, State.ACCEPTED, Optional.empty(), "", false);
     }
 
-    static TableOutcome unknown(String tableId, AwsProblem problem) {
-        return new TableOutcome(tableId, State.UNKNOWN, Optional.of(problem), "", false);
+    /// The result of the call that sets the route.
+    static TableOutcome of(String tableId, ApiResult<Unit> result) {
+        return result.fold(
+                _ -> accepted(tableId),
+                fault ->
+                        new TableOutcome(
+                                tableId,
+                                fault.outcomeUnknown() ? State.UNKNOWN : State.REFUSED,
+                                Optional.of(AwsProblem.of(fault)),
+                                "",
+                                false));
     }
 
     static TableOutcome refused(String tableId, AwsProblem problem) {
@@ -81,17 +91,7 @@ record TableOutcome(
         if (settled() || last.isEmpty()) {
             return this;
         }
-        var changed =
-                new AwsProblem(
-                        Code.CHANGED,
-                        "The routing for the VIP in "
-                                + tableId
-                                + " was changed: it leads to "
-                                + last,
-                        last.endsWith("(blackhole)")
-                                ? "check that the interface is attached to a running instance"
-                                : "find out who else sets it: another cluster with the same VIP, or"
-                                        + " a script");
+        AwsProblem changed = RouteTables.changed(tableId, last, "who else sets it");
         return state == State.ACCEPTED && foreign
                 ? new TableOutcome(tableId, State.OVERTURNED, Optional.of(changed), last, true)
                 : refused(tableId, changed);

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.vip.VipLease;
+import org.pgwatchdog.vip.aws.AwsVipSettings.ElasticIpSettings;
 import org.pgwatchdog.vip.aws.api.FaultKind;
 
 class ElasticIpPartTest {
@@ -14,10 +15,8 @@ class ElasticIpPartTest {
     private final FakeEc2 ec2 = clients.fakeEc2();
     private final ElasticIpPart part =
             new ElasticIpPart(
-                    "eipalloc-1",
-                    Optional.empty(),
-                    clients,
-                    new CallTries(pace, Duration.ofSeconds(4)));
+                    new ElasticIp(new ElasticIpSettings("eipalloc-1", Optional.empty())),
+                    new Caller(clients, new CallTries(pace, Duration.ofSeconds(4))));
 
     private PartOutcome acquire() {
         return part.acquire(Here.PLACE, in(), WritePermit.of(VipLease.UNLIMITED, pace));

@@ -36,8 +36,7 @@ class Route53PartTest {
                         delete,
                         swap,
                         "node0"),
-                clients,
-                new CallTries(pace, Duration.ofSeconds(4)));
+                new Caller(clients, new CallTries(pace, Duration.ofSeconds(4))));
     }
 
     private PartOutcome acquire(Route53Part part) {

@@ -77,11 +77,11 @@ class RouteConditionsTest {
                         : Here.PLACE;
         assertThat(here.interfaceId()).isEqualTo(SECOND);
         return new RouteConditions(
-                        new RouteTableSettings(
-                                List.of("rtb-1"), "", Optional.empty(), false, false, fix),
-                        Here.VIP,
-                        clients,
-                        new CallTries(Pace.SYSTEM, Duration.ofSeconds(30)),
+                        new RouteTables(
+                                new RouteTableSettings(
+                                        List.of("rtb-1"), "", Optional.empty(), false, false, fix),
+                                Here.VIP),
+                        new Caller(clients, new CallTries(Pace.SYSTEM, Duration.ofSeconds(30))),
                         AnswerInterface.of(
                                 new AnswerDevice(devices.resolve("routes"), devices), metadata))
                 .unmet(here, new Deadline(Pace.SYSTEM, LIMIT));

@@ -24,10 +24,10 @@ class RouteTablePartTest {
     private RouteTablePart part(
             List<String> ids, String vpc, boolean create, boolean delete, boolean fix) {
         return new RouteTablePart(
-                new RouteTableSettings(ids, vpc, Optional.empty(), create, delete, fix),
-                Here.VIP,
-                clients,
-                new CallTries(pace, Duration.ofSeconds(4)));
+                new RouteTables(
+                        new RouteTableSettings(ids, vpc, Optional.empty(), create, delete, fix),
+                        Here.VIP),
+                new Caller(clients, new CallTries(pace, Duration.ofSeconds(4))));
     }
 
     private RouteTablePart byIds(String... ids) {

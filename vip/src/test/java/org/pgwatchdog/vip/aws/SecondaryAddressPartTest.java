@@ -20,9 +20,8 @@ class SecondaryAddressPartTest {
     private SecondaryAddressPart part(String address) {
         return new SecondaryAddressPart(
                 InetAddress.ofLiteral(address),
-                clients,
-                new InstanceMetadata(URI.create("http://127.0.0.1:1")),
-                new CallTries(pace, Duration.ofSeconds(4)));
+                new Caller(clients, new CallTries(pace, Duration.ofSeconds(4))),
+                new InstanceMetadata(URI.create("http://127.0.0.1:1")));
     }
 
     private PartOutcome acquire(SecondaryAddressPart part) {

@@ -3,12 +3,15 @@ package org.pgwatchdog.daemon.doctor.aws;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.pgwatchdog.daemon.doctor.check.Check;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.vip.TimeBudget;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.AwsVipSettings;
-import org.pgwatchdog.vip.aws.Cidr;
+import org.pgwatchdog.vip.aws.ElasticIp;
+import org.pgwatchdog.vip.aws.HostedRecord;
+import org.pgwatchdog.vip.aws.RouteTables;
 
 /// The checks for the configured AWS methods. Owns their connections.
 public final class AwsChecks implements AutoCloseable {
@@ -37,49 +40,69 @@ public final class AwsChecks implements AutoCloseable {
                                 new RouteTableChecks(
                                         scene,
                                         refusals,
-                                        of,
-                                        Cidr.only(vip.address().orElseThrow())));
+                                        new RouteTables(of, vip.address().orElseThrow())));
+        Supplier<Optional<String>> ec2 = scene::blocked;
+        Supplier<Optional<String>> ownInterface = scene::interfaceUnknown;
         var checks = new ArrayList<Check>();
         checks.add(Check.of("aws-metadata", new MetadataCheck(scene)::look));
         checks.add(Check.of("aws-region", new RegionCheck(scene)::look));
         checks.add(Check.of("aws-credentials", _ -> new CredentialsCheck(scene).look()));
         checks.add(Check.of("aws-endpoint", _ -> endpoint.reachable()));
         checks.add(Check.of("aws-clock", _ -> endpoint.clock()));
-        checks.add(Check.of("aws-interface", _ -> eni.attached()));
+        checks.add(Check.of("aws-interface", unless(ec2, eni::attached)));
         routes.ifPresent(known -> {
             checks.add(
-                    Check.of("aws-source-dest-check", _ -> eni.sourceDestCheck(known.settings())));
+                    Check.of(
+                            "aws-source-dest-check",
+                            unless(
+                                    ownInterface,
+                                    () -> eni.sourceDestCheck(known.routes().settings()))));
             var range = new VipRangeCheck(scene, refusals, vip.address().orElseThrow());
-            checks.add(Check.of("aws-vip-range", _ -> range.outside()));
-            checks.add(Check.of("aws-route-tables", _ -> known.look()));
+            checks.add(Check.of("aws-vip-range", unless(ec2, range::outside)));
+            checks.add(
+                    Check.of(
+                            "aws-route-tables",
+                            unless(() -> ec2.get().or(scene::misplaced), known::look)));
             var coverage = new CoverageCheck(scene, refusals, known);
-            checks.add(Check.of("aws-coverage", _ -> coverage.look()));
+            checks.add(
+                    Check.of(
+                            "aws-coverage",
+                            unless(() -> ownInterface.get().or(scene::misplaced), coverage::look)));
         });
         if (vip.secondaryAddress()) {
             var range = new VipRangeCheck(scene, refusals, vip.address().orElseThrow());
-            checks.add(Check.of("aws-secondary-range", _ -> range.inside()));
+            checks.add(Check.of("aws-secondary-range", unless(ownInterface, range::inside)));
         }
         vip.elasticIp()
                 .ifPresent(of -> {
-                    var eip = new ElasticIpCheck(scene, refusals, of);
-                    checks.add(Check.of("aws-eip", _ -> eip.look()));
+                    var eip = new ElasticIpCheck(scene, refusals, new ElasticIp(of));
+                    checks.add(Check.of("aws-eip", unless(ownInterface, eip::look)));
                 });
         vip.route53()
                 .ifPresent(of -> {
-                    var zone = new HostedZoneCheck(scene, refusals, of);
-                    checks.add(Check.of("aws-dns", _ -> zone.look()));
+                    var zone = new HostedZoneCheck(scene, refusals, new HostedRecord(of));
+                    checks.add(Check.of("aws-dns", unless(ec2, zone::look)));
                 });
-        checks.add(Check.of("aws-rights", _ -> new RightsCheck(scene, refusals, routes).look()));
+        var rights = new RightsCheck(scene, refusals, routes);
+        checks.add(Check.of("aws-rights", unless(ownInterface, rights::look)));
         var zone = new ZoneCheck(scene, refusals, subject.aws().availabilityZone());
         checks.add(
                 Check.when(
                         subject.aws().azCheck() || !subject.aws().availabilityZone().isEmpty(),
                         "aws_az_check is off",
                         "aws-zone",
-                        _ -> zone.look()));
+                        unless(ec2, zone::look)));
         return checks.stream()
                 .map(check -> check.id().equals("aws-endpoint") ? check : patient(check))
                 .toList();
+    }
+
+    /// A check that is skipped if something is missing that it needs.
+    ///
+    /// @param missing what, and which check says more; empty if nothing
+    private static Check.Body unless(
+            Supplier<Optional<String>> missing, Supplier<List<CheckFinding>> look) {
+        return _ -> missing.get().map(why -> CheckFinding.skipped(why).alone()).orElseGet(look);
     }
 
     /// The same check, but requests that a slow EC2 did not answer are skipped instead of failed.

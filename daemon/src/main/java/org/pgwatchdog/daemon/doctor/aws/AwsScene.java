@@ -11,11 +11,13 @@ import java.util.function.Function;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
 import org.pgwatchdog.daemon.doctor.check.Fact;
 import org.pgwatchdog.vip.TimeBudget;
+import org.pgwatchdog.vip.aws.AwsCalls;
 import org.pgwatchdog.vip.aws.AwsClients;
-import org.pgwatchdog.vip.aws.Cidr;
 import org.pgwatchdog.vip.aws.Discovery;
+import org.pgwatchdog.vip.aws.Eni;
 import org.pgwatchdog.vip.aws.Place;
 import org.pgwatchdog.vip.aws.RegionSearch;
+import org.pgwatchdog.vip.aws.VpcRanges;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.CallTerms;
@@ -25,7 +27,7 @@ import org.pgwatchdog.vip.aws.imds.InstanceMetadata;
 
 /// The data that all AWS checks share: the location of this node, the AWS clients, its network interface, and whether
 /// AWS answers. Each is determined once, when it is first needed. Thread-safe.
-final class AwsScene implements AutoCloseable {
+final class AwsScene implements AwsCalls, AutoCloseable {
     /// The pause before a request to AWS is repeated after throttling or an error of AWS.
     private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(300);
 
@@ -69,6 +71,16 @@ final class AwsScene implements AutoCloseable {
         return place.get();
     }
 
+    /// One fact of the metadata; empty if they cannot be read.
+    String here(Function<Place, String> fact) {
+        return place().fold(fact, _ -> "");
+    }
+
+    /// The VPC of this node, from EC2 or else from the metadata.
+    String vpc() {
+        return networkInterface().fold(NetworkInterface::vpcId, _ -> here(Place::vpcId));
+    }
+
     /// This node's network interface as EC2 describes it. This is the first request to EC2, so its result also shows
     /// whether EC2 is reachable and accepts the credentials.
     ApiResult<NetworkInterface> networkInterface() {
@@ -96,18 +108,7 @@ final class AwsScene implements AutoCloseable {
                     Optional.of("needs credentials that AWS accepts, see aws-credentials");
             case CLOCK -> Optional.of("needs a right clock, see aws-clock");
             case UNREACHABLE, TIMED_OUT -> Optional.of("needs EC2 to answer, see aws-endpoint");
-            case NO_ROUTE,
-                    ROUTE_EXISTS,
-                    NOT_FOUND,
-                    TAKEN,
-                    CONFLICT,
-                    THROTTLED,
-                    BUSY,
-                    DENIED,
-                    INVALID,
-                    DRY_RUN_PASSED,
-                    WITHHELD ->
-                    Optional.empty();
+            default -> Optional.empty();
         };
     }
 
@@ -153,16 +154,14 @@ final class AwsScene implements AutoCloseable {
                 || id.equals(knownInterface().id())) {
             return Optional.empty();
         }
-        return ask(terms -> clients().ec2().networkInterface(id, terms))
-                        instanceof ApiResult.Done<NetworkInterface>(var eni)
-                ? Optional.of(eni)
-                : Optional.empty();
+        return new Eni(id).look(this).answer();
     }
 
     /// The AWS clients for this node's region.
     ///
     /// @throws IllegalStateException if the region is unknown
-    AwsClients clients() {
+    @Override
+    public AwsClients clients() {
         return clients.get()
                 .orElseThrow(() -> new IllegalStateException("the region is not known"));
     }
@@ -173,13 +172,33 @@ final class AwsScene implements AutoCloseable {
     }
 
     /// Sends a request. It is repeated once after a temporary error.
-    <T> ApiResult<T> ask(Function<CallTerms, ApiResult<T>> call) {
+    @Override
+    public <T> ApiResult<T> ask(Function<CallTerms, ApiResult<T>> call) {
         return ask(share(CheckLimits.AWS_CALL), call);
     }
 
     /// Sends the first request to a service, which may take longer.
-    <T> ApiResult<T> askFirst(Function<CallTerms, ApiResult<T>> call) {
-        return ask(share(CheckLimits.AWS_FIRST_CALL), call);
+    AwsCalls first() {
+        return new Way(this, CheckLimits.AWS_FIRST_CALL, false);
+    }
+
+    /// Sends requests that only ask for the right.
+    AwsCalls dryRun() {
+        return new Way(this, CheckLimits.AWS_CALL, true);
+    }
+
+    /// @param hundredths the share of the run that a request may take
+    private record Way(AwsScene scene, int hundredths, boolean dry) implements AwsCalls {
+        @Override
+        public AwsClients clients() {
+            return scene.clients();
+        }
+
+        @Override
+        public <T> ApiResult<T> ask(Function<CallTerms, ApiResult<T>> call) {
+            return scene.ask(
+                    scene.share(hundredths), terms -> call.apply(dry ? terms.asDryRun() : terms));
+        }
     }
 
     private <T> ApiResult<T> ask(Duration limit, Function<CallTerms, ApiResult<T>> call) {
@@ -228,9 +247,7 @@ final class AwsScene implements AutoCloseable {
                         && subject.vip()
                                 .address()
                                 .filter(vip ->
-                                        here.vpcCidrs().stream()
-                                                .flatMap(cidr -> Cidr.parse(cidr).stream())
-                                                .anyMatch(range -> range.contains(vip)))
+                                        !VpcRanges.inside(vip, here.vpcCidrs(), "").isEmpty())
                                 .isPresent()
                 ? Optional.of("needs a virtual IP outside the VPC, see aws-vip-range")
                 : Optional.empty();
@@ -247,11 +264,9 @@ final class AwsScene implements AutoCloseable {
                 && own.id().equals(interfaceId)) {
             return true;
         }
-        return switch (ask(terms -> clients().ec2().networkInterface(interfaceId, terms))) {
-            case ApiResult.Failed<NetworkInterface> _ -> true;
-            case ApiResult.Done<NetworkInterface>(var other) ->
-                    other.privateIps().stream().anyMatch(this::isOfCluster);
-        };
+        return new Eni(interfaceId)
+                .look(this)
+                .fold(other -> other.privateIps().stream().anyMatch(this::isOfCluster), _ -> true);
     }
 
     @Override
@@ -272,10 +287,10 @@ final class AwsScene implements AutoCloseable {
 
     private ApiResult<NetworkInterface> describe() {
         return place().then(here -> {
-            AwsClients made = clients();
+            // Before the time is taken, because this loads the SDK.
+            var _ = clients();
             long asked = System.nanoTime();
-            ApiResult<NetworkInterface> answer =
-                    askFirst(terms -> made.ec2().networkInterface(here.interfaceId(), terms));
+            ApiResult<NetworkInterface> answer = new Eni(here.interfaceId()).look(first());
             firstAnswer = Duration.ofNanos(System.nanoTime() - asked);
             return answer;
         });

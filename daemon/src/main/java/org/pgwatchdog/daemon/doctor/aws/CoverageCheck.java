@@ -21,26 +21,15 @@ import org.pgwatchdog.vip.aws.api.TableQuery;
 
 /// `aws-coverage`: clients in every subnet of this node's VPC can reach the virtual IP. For that, a takeover must
 /// change the subnet's route table, which may be the main one of the VPC.
-record CoverageCheck(AwsScene scene, Refusals refusals, RouteTableChecks routes) {
+record CoverageCheck(AwsScene scene, Refusals refusals, RouteTableChecks configured) {
     List<CheckFinding> look() {
-        Optional<String> unknown = scene.interfaceUnknown().or(scene::misplaced);
-        if (unknown.isPresent()) {
-            return skipped(unknown.get()).alone();
-        }
         String vpc = scene.knownInterface().vpcId();
         ApiResult<List<RouteTable>> tables =
-                scene.ask(terms ->
-                        scene.clients().routes().routeTables(new TableQuery.OfVpc(vpc), terms));
+                configured.routes().look(scene, new TableQuery.OfVpc(vpc));
         ApiResult<List<Subnet>> subnets =
                 scene.ask(terms -> scene.clients().ec2().subnets(vpc, terms));
-        return switch (subnets) {
-            case ApiResult.Failed<List<Subnet>>(var fault) -> unread(fault);
-            case ApiResult.Done<List<Subnet>>(var known) ->
-                    switch (tables) {
-                        case ApiResult.Failed<List<RouteTable>>(var fault) -> unread(fault);
-                        case ApiResult.Done<List<RouteTable>>(var all) -> judged(known, all);
-                    };
-        };
+        return subnets.then(known -> tables.map(all -> judged(known, all)))
+                .fold(findings -> findings, this::unread);
     }
 
     /// Reports a failed read as a warning at most, because a failover does not need this right.
@@ -53,7 +42,7 @@ record CoverageCheck(AwsScene scene, Refusals refusals, RouteTableChecks routes)
     }
 
     private List<CheckFinding> judged(List<Subnet> subnets, List<RouteTable> tables) {
-        List<String> moved = routes.tables().found().stream().map(RouteTable::id).toList();
+        List<String> moved = configured.tables().found().stream().map(RouteTable::id).toList();
         Map<RouteTable, List<String>> without = new LinkedHashMap<>();
         for (Subnet subnet : subnets) {
             tableOf(subnet, tables)
@@ -73,7 +62,7 @@ record CoverageCheck(AwsScene scene, Refusals refusals, RouteTableChecks routes)
     private CheckFinding uncovered(RouteTable table, List<String> clients) {
         String name = table.id() + (table.main() ? " (the main route table)" : "");
         String where = "clients in " + Named.some(clients);
-        return table.routeTo(routes.cidr()).isPresent()
+        return table.routeTo(configured.routes().cidr()).isPresent()
                 ? warn(
                         new AwsProblem(
                                 Code.MISPLACED,
@@ -89,7 +78,7 @@ record CoverageCheck(AwsScene scene, Refusals refusals, RouteTableChecks routes)
                                         + " cannot reach the VIP: "
                                         + name
                                         + " has no route to "
-                                        + routes.cidr(),
+                                        + configured.routes().cidr(),
                                 "if there are clients, create the route and let takeovers change it"
                                         + " (aws_route_table_ids, aws_vpc_id)"));
     }

@@ -33,7 +33,7 @@ record CredentialsCheck(AwsScene scene) {
         if (scene.place() instanceof ApiResult.Failed<Place>) {
             return skipped("needs this node's region and interface, see aws-metadata").alone();
         }
-        return switch (scene.askFirst(terms -> scene.clients().credentials(terms))) {
+        return switch (scene.first().ask(terms -> scene.clients().credentials(terms))) {
             case ApiResult.Failed<CredentialsOrigin>(var fault) -> fail(none(fault)).alone();
             case ApiResult.Done<CredentialsOrigin>(var origin) -> judged(origin).alone();
         };
@@ -90,9 +90,6 @@ record CredentialsCheck(AwsScene scene) {
         if (scene.blocked().isPresent()) {
             return Optional.empty();
         }
-        return switch (scene.ask(terms -> scene.clients().sts().callerIdentity(terms))) {
-            case ApiResult.Done<CallerIdentity>(var who) -> Optional.of(who);
-            case ApiResult.Failed<CallerIdentity> _ -> Optional.empty();
-        };
+        return scene.ask(terms -> scene.clients().sts().callerIdentity(terms)).answer();
     }
 }

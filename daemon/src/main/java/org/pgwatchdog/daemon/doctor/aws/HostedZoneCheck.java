@@ -14,48 +14,29 @@ import java.util.stream.Stream;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.vip.aws.AwsProblem;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
-import org.pgwatchdog.vip.aws.Place;
+import org.pgwatchdog.vip.aws.HostedRecord;
 import org.pgwatchdog.vip.aws.Route53Settings;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.DnsRecord;
 import org.pgwatchdog.vip.aws.api.HostedZone;
-import org.pgwatchdog.vip.aws.api.NetworkInterface;
 import org.pgwatchdog.vip.aws.api.RecordTraits;
 import org.pgwatchdog.vip.aws.api.RecordType;
 import org.pgwatchdog.vip.aws.api.VpcAttribute;
 
 /// `aws-dns`: the hosted zone exists, contains the record, and can be read; the record's TTL is short; and this VPC
 /// resolves the zone if it is private. Also reports what a takeover will do with the existing record.
-record HostedZoneCheck(AwsScene scene, Refusals refusals, Route53Settings settings) {
+record HostedZoneCheck(AwsScene scene, Refusals refusals, HostedRecord hosted) {
     /// The TTL that causes a warning, because clients keep the old address for this time after a takeover.
     private static final Duration TTL_LONG = Duration.ofSeconds(60);
 
     List<CheckFinding> look() {
-        Optional<String> blocked = scene.blocked();
-        if (blocked.isPresent()) {
-            return skipped(blocked.get()).alone();
-        }
-        return switch (scene.askFirst(
-                terms -> scene.clients().route53().zone(settings.zoneId(), terms))) {
-            case ApiResult.Failed<HostedZone>(var fault) -> fail(refusals.of(fault)).alone();
-            case ApiResult.Done<HostedZone>(var zone) -> judged(zone);
-        };
+        return refusals.or(hosted.zone(scene.first()), this::judged);
     }
 
     private List<CheckFinding> judged(HostedZone zone) {
         var findings = new ArrayList<CheckFinding>();
-        if (!settings.record().within(zone.name())) {
-            findings.add(
-                    fail(
-                            new AwsProblem(
-                                    Code.MISPLACED,
-                                    settings.record()
-                                            + " does not belong to the zone "
-                                            + zone.name(),
-                                    "correct aws_route53_record or aws_route53_zone_id")));
-        } else {
-            findings.addAll(record(zone));
-        }
+        findings.addAll(
+                hosted.outside(zone).map(problem -> fail(problem).alone()).orElseGet(this::record));
         String written = scene.subject().aws().route53().record();
         if (!written.equals(written.toLowerCase(Locale.ROOT))) {
             findings.add(
@@ -65,11 +46,11 @@ record HostedZoneCheck(AwsScene scene, Refusals refusals, Route53Settings settin
                                     + "' has capitals, which Route 53 keeps in lower case",
                             "write it in lower case, as other tools compare it letter by letter"));
         }
-        if (settings.ttl().compareTo(TTL_LONG) > 0) {
+        if (settings().ttl().compareTo(TTL_LONG) > 0) {
             findings.add(
                     warn(
                             "aws_route53_ttl = "
-                                    + settings.ttl().toSeconds()
+                                    + settings().ttl().toSeconds()
                                     + " s: after a takeover, clients may use the old leader's address"
                                     + " for that long",
                             "10s, or the longest outage that clients can bear"));
@@ -78,29 +59,22 @@ record HostedZoneCheck(AwsScene scene, Refusals refusals, Route53Settings settin
             findings.addAll(resolvable(zone));
         }
         return findings.isEmpty()
-                ? ok(settings.record() + " in " + zone.name() + " (" + zone.id() + ")").alone()
+                ? ok(settings().record() + " in " + zone.name() + " (" + zone.id() + ")").alone()
                 : findings;
     }
 
-    private List<CheckFinding> record(HostedZone zone) {
-        return switch (read(zone, settings.type())) {
-            case ApiResult.Failed<Optional<DnsRecord>>(var fault) ->
-                    fail(refusals.of(fault)).alone();
-            case ApiResult.Done<Optional<DnsRecord>>(var record) ->
-                    record.isPresent()
-                            ? record.get().traits().stream().flatMap(this::takeover).toList()
-                            : alias(zone);
-        };
-    }
-
-    private ApiResult<Optional<DnsRecord>> read(HostedZone zone, RecordType type) {
-        return scene.ask(terms ->
-                scene.clients().route53().record(zone.id(), settings.record(), type, terms));
+    private List<CheckFinding> record() {
+        return refusals.or(
+                hosted.look(scene, settings().type()),
+                record ->
+                        record.isPresent()
+                                ? record.get().traits().stream().flatMap(this::takeover).toList()
+                                : alias());
     }
 
     /// Reports what a takeover does with a record set that has more than a name and an address.
     private Stream<CheckFinding> takeover(RecordTraits traits) {
-        String record = settings.record().text();
+        String record = settings().record().text();
         if (traits.shared()) {
             return Stream.of(
                     fail(
@@ -143,13 +117,13 @@ record HostedZoneCheck(AwsScene scene, Refusals refusals, Route53Settings settin
     }
 
     /// Checks for a CNAME record, which cannot exist beside an address record.
-    private List<CheckFinding> alias(HostedZone zone) {
-        return read(zone, RecordType.CNAME)
+    private List<CheckFinding> alias() {
+        return hosted.look(scene, RecordType.CNAME)
                                 instanceof ApiResult.Done<Optional<DnsRecord>>(var found)
                         && found.isPresent()
                 ? fail(new AwsProblem(
                                 Code.CHANGED,
-                                settings.record()
+                                settings().record()
                                         + " is a CNAME of "
                                         + found.get().text()
                                         + ": a takeover cannot give it an address",
@@ -159,20 +133,13 @@ record HostedZoneCheck(AwsScene scene, Refusals refusals, Route53Settings settin
     }
 
     private List<CheckFinding> resolvable(HostedZone zone) {
-        String vpc = ownVpc();
+        String vpc = scene.vpc();
         if (vpc.isEmpty()) {
             return List.of(skipped("this node's VPC is not known: see aws-interface"));
         }
-        if (!zone.vpcIds().contains(vpc)) {
-            return List.of(
-                    fail(
-                            new AwsProblem(
-                                    Code.UNRESOLVED,
-                                    "the private zone "
-                                            + zone.name()
-                                            + " is not associated with "
-                                            + vpc,
-                                    "associate it: aws route53 associate-vpc-with-hosted-zone")));
+        Optional<AwsProblem> hidden = hosted.hidden(zone, vpc);
+        if (hidden.isPresent()) {
+            return fail(hidden.get()).alone();
         }
         var findings = new ArrayList<CheckFinding>();
         for (VpcAttribute attribute : VpcAttribute.values()) {
@@ -219,10 +186,7 @@ record HostedZoneCheck(AwsScene scene, Refusals refusals, Route53Settings settin
         };
     }
 
-    private String ownVpc() {
-        if (scene.networkInterface() instanceof ApiResult.Done<NetworkInterface>(var eni)) {
-            return eni.vpcId();
-        }
-        return scene.place() instanceof ApiResult.Done<Place>(var here) ? here.vpcId() : "";
+    private Route53Settings settings() {
+        return hosted.settings();
     }
 }

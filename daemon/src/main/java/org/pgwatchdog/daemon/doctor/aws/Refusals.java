@@ -3,9 +3,12 @@ package org.pgwatchdog.daemon.doctor.aws;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.vip.aws.AwsProblem;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
@@ -26,6 +29,11 @@ final class Refusals {
     }
 
     private record Denial(String action, String resource, boolean explicit) {}
+
+    /// The findings about an answer, or the failure of its call.
+    <T> List<CheckFinding> or(ApiResult<T> result, Function<T, List<CheckFinding>> judge) {
+        return result.fold(judge, fault -> CheckFinding.fail(of(fault)).alone());
+    }
 
     AwsProblem of(ApiFault fault) {
         if (fault.kind() != FaultKind.DENIED) {
@@ -56,10 +64,9 @@ final class Refusals {
         if (!encoded.find() || !scene.hasClients()) {
             return Optional.empty();
         }
-        return switch (scene.ask(terms -> scene.clients().sts().decoded(encoded.group(1), terms))) {
-            case ApiResult.Done<String>(var json) -> parsed(json);
-            case ApiResult.Failed<String> _ -> Optional.empty();
-        };
+        return scene.ask(terms -> scene.clients().sts().decoded(encoded.group(1), terms))
+                .answer()
+                .flatMap(Refusals::parsed);
     }
 
     private static Optional<Denial> parsed(String text) {

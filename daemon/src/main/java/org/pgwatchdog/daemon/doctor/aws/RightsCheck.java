@@ -12,16 +12,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
-import org.pgwatchdog.vip.aws.AwsClients;
+import org.pgwatchdog.vip.aws.AwsCalls;
 import org.pgwatchdog.vip.aws.AwsVipSettings;
+import org.pgwatchdog.vip.aws.ElasticIp;
+import org.pgwatchdog.vip.aws.Eni;
 import org.pgwatchdog.vip.aws.RouteTableSettings;
+import org.pgwatchdog.vip.aws.RouteTables;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
-import org.pgwatchdog.vip.aws.api.CallTerms;
 import org.pgwatchdog.vip.aws.api.ElasticAddress;
 import org.pgwatchdog.vip.aws.api.NetworkInterface;
 import org.pgwatchdog.vip.aws.api.RouteTable;
-import org.pgwatchdog.vip.aws.api.RouteTarget;
 
 /// `aws-rights`: every change that a takeover or a release makes in EC2 is allowed. Each call is tested by a dry run.
 /// Rights for calls without a dry run are reported as unproven; the check never changes anything to prove them.
@@ -32,20 +33,17 @@ record RightsCheck(AwsScene scene, Refusals refusals, Optional<RouteTableChecks>
     ///
     /// @param action the AWS name of the action
     /// @param target the id of the resource
-    private record Probe(String action, String target, Function<CallTerms, ApiResult<?>> call) {}
+    private record Probe(String action, String target, Function<AwsCalls, ApiResult<?>> call) {}
 
     List<CheckFinding> look() {
-        Optional<String> unknown = scene.interfaceUnknown();
-        if (unknown.isPresent()) {
-            return skipped(unknown.get()).alone();
-        }
         AwsVipSettings vip = scene.subject().vip();
         NetworkInterface eni = scene.knownInterface();
         var findings = new ArrayList<CheckFinding>();
         var probes = new ArrayList<Probe>();
         routes.filter(_ -> scene.misplaced().isEmpty())
                 .ifPresent(known -> probes.addAll(ofRoutes(known, eni)));
-        vip.elasticIp().ifPresent(eip -> probes.addAll(ofElasticIp(eip, eni, findings)));
+        vip.elasticIp()
+                .ifPresent(eip -> probes.addAll(ofElasticIp(new ElasticIp(eip), eni, findings)));
         if (vip.secondaryAddress()) {
             findings.add(
                     skipped(
@@ -63,33 +61,20 @@ record RightsCheck(AwsScene scene, Refusals refusals, Optional<RouteTableChecks>
     }
 
     private List<Probe> ofRoutes(RouteTableChecks known, NetworkInterface eni) {
-        AwsClients clients = scene.clients();
-        RouteTableSettings settings = known.settings();
+        RouteTables tables = known.routes();
+        RouteTableSettings settings = tables.settings();
         var probes = new ArrayList<Probe>();
         for (RouteTable table : known.tables().found()) {
             if (!table.vpcId().equals(eni.vpcId())) {
                 continue;
             }
             String id = table.id();
-            var route = new RouteTarget(id, known.cidr(), eni.id());
-            probes.add(
-                    new Probe(
-                            "ReplaceRoute",
-                            id,
-                            terms -> clients.routes().replaceRoute(route, terms)));
+            probes.add(new Probe("ReplaceRoute", id, aws -> tables.replace(aws, id, eni.id())));
             if (settings.createsRoutes()) {
-                probes.add(
-                        new Probe(
-                                "CreateRoute",
-                                id,
-                                terms -> clients.routes().createRoute(route, terms)));
+                probes.add(new Probe("CreateRoute", id, aws -> tables.create(aws, id, eni.id())));
             }
             if (settings.deleteOnRelease()) {
-                probes.add(
-                        new Probe(
-                                "DeleteRoute",
-                                id,
-                                terms -> clients.routes().deleteRoute(id, known.cidr(), terms)));
+                probes.add(new Probe("DeleteRoute", id, aws -> tables.delete(aws, id)));
             }
         }
         if (settings.fixSourceDestCheck()) {
@@ -97,29 +82,19 @@ record RightsCheck(AwsScene scene, Refusals refusals, Optional<RouteTableChecks>
                     new Probe(
                             "ModifyNetworkInterfaceAttribute",
                             eni.id(),
-                            terms -> clients.ec2().setSourceDestCheck(eni.id(), false, terms)));
+                            new Eni(eni.id())::switchCheckOff));
         }
         return probes;
     }
 
     private List<Probe> ofElasticIp(
-            AwsVipSettings.ElasticIpSettings eip,
-            NetworkInterface eni,
-            List<CheckFinding> findings) {
-        AwsClients clients = scene.clients();
-        String id = eip.allocationId();
-        if (!(scene.ask(terms -> clients.ec2().elasticAddress(id, terms))
-                instanceof ApiResult.Done<ElasticAddress>(var address))) {
+            ElasticIp eip, NetworkInterface eni, List<CheckFinding> findings) {
+        String id = eip.id();
+        if (!(eip.look(scene) instanceof ApiResult.Done<ElasticAddress>(var address))) {
             findings.add(skipped("needs the Elastic IP, see aws-eip"));
             return List.of();
         }
-        var associate =
-                new Probe(
-                        "AssociateAddress",
-                        id,
-                        terms ->
-                                clients.ec2()
-                                        .associateAddress(id, eni.id(), eip.privateIp(), terms));
+        var associate = new Probe("AssociateAddress", id, aws -> eip.point(aws, eni.id()));
         if (address.free()) {
             findings.add(
                     skipped(
@@ -133,17 +108,14 @@ record RightsCheck(AwsScene scene, Refusals refusals, Optional<RouteTableChecks>
                 new Probe(
                         "DisassociateAddress",
                         address.associationId(),
-                        terms ->
-                                clients.ec2().disassociateAddress(address.associationId(), terms)));
+                        aws -> eip.release(aws, address.associationId())));
     }
 
     private List<CheckFinding> asked(List<Probe> probes) {
         Map<String, List<String>> allowed = new LinkedHashMap<>();
         var findings = new ArrayList<CheckFinding>();
         List<ApiResult<?>> answers =
-                ParallelLookups.each(
-                        probes,
-                        probe -> scene.ask(terms -> widened(probe.call().apply(terms.asDryRun()))));
+                ParallelLookups.each(probes, probe -> probe.call().apply(scene.dryRun()));
         for (int i = 0; i < probes.size(); i++) {
             Probe probe = probes.get(i);
             switch (answers.get(i)) {
@@ -170,13 +142,6 @@ record RightsCheck(AwsScene scene, Refusals refusals, Optional<RouteTableChecks>
         allowed.forEach((action, ids) -> all.add(ok(action + " is allowed: " + Named.some(ids))));
         all.addAll(findings);
         return all;
-    }
-
-    private static ApiResult<Object> widened(ApiResult<?> answer) {
-        return switch (answer) {
-            case ApiResult.Done<?>(var value) -> ApiResult.done(value);
-            case ApiResult.Failed<?>(var fault) -> ApiResult.failed(fault);
-        };
     }
 
     /// The finding for a failed dry run; empty if its error proves the right.

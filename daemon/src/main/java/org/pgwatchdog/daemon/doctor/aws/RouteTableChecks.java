@@ -2,7 +2,6 @@ package org.pgwatchdog.daemon.doctor.aws;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
-import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.util.ArrayList;
@@ -12,8 +11,7 @@ import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.Fact;
 import org.pgwatchdog.vip.aws.AwsProblem;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
-import org.pgwatchdog.vip.aws.Place;
-import org.pgwatchdog.vip.aws.RouteTableSettings;
+import org.pgwatchdog.vip.aws.RouteTables;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.FaultKind;
@@ -26,7 +24,7 @@ import org.pgwatchdog.vip.aws.api.TableQuery;
 final class RouteTableChecks {
     private final AwsScene scene;
     private final Refusals refusals;
-    private final RouteTableSettings settings;
+    private final RouteTables routes;
     private final String cidr;
     private final Fact<Tables> tables = new Fact<>(this::read);
 
@@ -35,12 +33,11 @@ final class RouteTableChecks {
     /// @param faults the errors for tables that were not described
     record Tables(List<RouteTable> found, List<ApiFault> faults) {}
 
-    /// @param cidr the virtual IP as a route destination
-    RouteTableChecks(AwsScene scene, Refusals refusals, RouteTableSettings settings, String cidr) {
+    RouteTableChecks(AwsScene scene, Refusals refusals, RouteTables routes) {
         this.scene = scene;
         this.refusals = refusals;
-        this.settings = settings;
-        this.cidr = cidr;
+        this.routes = routes;
+        this.cidr = routes.cidr();
     }
 
     /// The tables that a takeover would change. Sends requests only if EC2 answers.
@@ -48,37 +45,24 @@ final class RouteTableChecks {
         return tables.get();
     }
 
-    RouteTableSettings settings() {
-        return settings;
-    }
-
-    String cidr() {
-        return cidr;
+    RouteTables routes() {
+        return routes;
     }
 
     List<CheckFinding> look() {
-        Optional<String> blocked = scene.blocked().or(scene::misplaced);
-        if (blocked.isPresent()) {
-            return skipped(blocked.get()).alone();
-        }
         Tables all = tables();
         var findings = new ArrayList<CheckFinding>();
         all.faults().forEach(fault -> findings.add(fail(refusals.of(fault))));
         if (all.found().isEmpty() && all.faults().isEmpty()) {
-            findings.add(
-                    fail(
-                            new AwsProblem(
-                                    Code.MISPLACED,
-                                    "no route table: " + query().text(),
-                                    "create a route to "
-                                            + cidr
-                                            + " in each table that shall lead to the VIP")));
+            findings.add(fail(routes.noTable(scene.vpc())));
         }
         all.found().forEach(table -> findings.addAll(judged(table)));
         if (findings.isEmpty()) {
             findings.add(
                     ok(
-                            (settings.createsRoutes() ? "ready for a route to " : "route to ")
+                            (routes.settings().createsRoutes()
+                                            ? "ready for a route to "
+                                            : "route to ")
                                     + cidr
                                     + " in "
                                     + Named.some(
@@ -107,7 +91,7 @@ final class RouteTableChecks {
         }
         Optional<RouteTable.Route> route = table.routeTo(cidr);
         if (route.isEmpty()) {
-            if (!settings.createsRoutes()) {
+            if (!routes.settings().createsRoutes()) {
                 findings.add(fail(noRoute(table)));
             }
             return findings;
@@ -119,7 +103,7 @@ final class RouteTableChecks {
     private AwsProblem noRoute(RouteTable table) {
         return new AwsProblem(
                 Code.MISPLACED,
-                table.id() + " has no route to " + cidr,
+                routes.noRoute(table.id()).cause(),
                 "create it once: aws ec2 create-route --route-table-id "
                         + table.id()
                         + " --destination-cidr-block "
@@ -147,23 +131,12 @@ final class RouteTableChecks {
         return Optional.empty();
     }
 
-    private TableQuery query() {
-        return settings.query(cidr, ownVpc());
-    }
-
-    /// The VPC of this node, from EC2 or else from the metadata.
-    private String ownVpc() {
-        if (scene.networkInterface() instanceof ApiResult.Done<NetworkInterface>(var eni)) {
-            return eni.vpcId();
-        }
-        return scene.place() instanceof ApiResult.Done<Place>(var here) ? here.vpcId() : "";
-    }
-
     private Tables read() {
-        return switch (ask(query())) {
+        TableQuery query = routes.query(scene.vpc());
+        return switch (routes.look(scene, query)) {
             case ApiResult.Done<List<RouteTable>>(var found) -> new Tables(found, List.of());
             case ApiResult.Failed<List<RouteTable>>(var fault) ->
-                    query() instanceof TableQuery.ByIds(var ids)
+                    query instanceof TableQuery.ByIds(var ids)
                                     && fault.kind() == FaultKind.NOT_FOUND
                                     && ids.size() > 1
                             ? readEach(ids)
@@ -175,16 +148,12 @@ final class RouteTableChecks {
     private Tables readEach(List<String> ids) {
         var found = new ArrayList<RouteTable>();
         var faults = new ArrayList<ApiFault>();
-        for (var answer : ParallelLookups.each(ids, id -> ask(new TableQuery.ByIds(List.of(id))))) {
+        for (var answer : ParallelLookups.each(ids, id -> routes.look(scene, id))) {
             switch (answer) {
                 case ApiResult.Done<List<RouteTable>>(var one) -> found.addAll(one);
                 case ApiResult.Failed<List<RouteTable>>(var fault) -> faults.add(fault);
             }
         }
         return new Tables(List.copyOf(found), List.copyOf(faults));
-    }
-
-    private ApiResult<List<RouteTable>> ask(TableQuery query) {
-        return scene.ask(terms -> scene.clients().routes().routeTables(query, terms));
     }
 }

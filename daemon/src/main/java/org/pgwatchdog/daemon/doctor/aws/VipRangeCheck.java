@@ -2,7 +2,6 @@ package org.pgwatchdog.daemon.doctor.aws;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
-import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.net.InetAddress;
@@ -16,6 +15,7 @@ import org.pgwatchdog.vip.aws.AwsProblem;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.Cidr;
 import org.pgwatchdog.vip.aws.Place;
+import org.pgwatchdog.vip.aws.VpcRanges;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.NetworkInterface;
 import org.pgwatchdog.vip.aws.api.Subnet;
@@ -30,29 +30,12 @@ record VipRangeCheck(AwsScene scene, Refusals refusals, InetAddress address) {
 
     /// Checks that the address is outside all ranges and has the prefix length of a single address on this host.
     List<CheckFinding> outside() {
-        Optional<String> blocked = scene.blocked();
-        if (blocked.isPresent()) {
-            return skipped(blocked.get()).alone();
-        }
         var findings = new ArrayList<CheckFinding>();
         var problems = new ArrayList<AwsProblem>();
         var ranges = ranges(problems);
-        ranges.forEach((cidr, vpc) -> {
-            if (Cidr.parse(cidr).filter(range -> range.contains(address)).isPresent()) {
-                findings.add(
-                        fail(
-                                new AwsProblem(
-                                        Code.MISPLACED,
-                                        "The VIP address "
-                                                + ip()
-                                                + " belongs to a VPC subnet ("
-                                                + cidr
-                                                + " of "
-                                                + vpc
-                                                + ")",
-                                        "choose a delegate_ip outside every range of the VPC")));
-            }
-        });
+        ranges.forEach((cidr, vpc) ->
+                VpcRanges.inside(address, List.of(cidr), vpc)
+                        .forEach(problem -> findings.add(fail(problem))));
         problems.forEach(problem -> findings.add(warn(problem)));
         int bits = address.getAddress().length * 8;
         if (scene.subject().prefixLength() != bits) {
@@ -84,7 +67,7 @@ record VipRangeCheck(AwsScene scene, Refusals refusals, InetAddress address) {
                 .filter(vpc -> !vpc.isEmpty())
                 .distinct()
                 .forEach(vpc -> {
-                    switch (scene.ask(terms -> scene.clients().ec2().vpcCidrs(vpc, terms))) {
+                    switch (VpcRanges.look(scene, vpc)) {
                         case ApiResult.Done<List<String>>(var cidrs) ->
                                 cidrs.forEach(cidr -> ranges.put(cidr, vpc));
                         case ApiResult.Failed<List<String>>(var fault) -> {
@@ -100,25 +83,13 @@ record VipRangeCheck(AwsScene scene, Refusals refusals, InetAddress address) {
 
     /// Checks that the address is inside the subnet and not reserved by AWS.
     List<CheckFinding> inside() {
-        Optional<String> unknown = scene.interfaceUnknown();
-        if (unknown.isPresent()) {
-            return skipped(unknown.get()).alone();
-        }
-        return switch (subnetCidr()) {
-            case ApiResult.Failed<String>(var fault) -> warn(refusals.of(fault)).alone();
-            case ApiResult.Done<String>(var cidr) -> insideOf(cidr).alone();
-        };
+        return subnetCidr().fold(this::insideOf, fault -> warn(refusals.of(fault))).alone();
     }
 
     private CheckFinding insideOf(String cidr) {
         Optional<Cidr> range = Cidr.parse(cidr);
         if (range.filter(subnet -> subnet.contains(address)).isEmpty()) {
-            return fail(
-                    new AwsProblem(
-                            Code.MISPLACED,
-                            "The VIP address " + ip() + " lies outside this node's subnet " + cidr,
-                            "put all nodes in one subnet and the VIP into it, or use"
-                                    + " 'aws_route_table'"));
+            return fail(VpcRanges.outside(address, cidr));
         }
         if (range.filter(this::isReserved).isPresent()) {
             return fail(
@@ -148,9 +119,9 @@ record VipRangeCheck(AwsScene scene, Refusals refusals, InetAddress address) {
 
     private ApiResult<String> subnetCidr() {
         NetworkInterface eni = scene.knownInterface();
-        if (scene.place() instanceof ApiResult.Done<Place>(var here)
-                && !here.subnetCidr().isEmpty()) {
-            return ApiResult.done(here.subnetCidr());
+        String known = scene.here(Place::subnetCidr);
+        if (!known.isEmpty()) {
+            return ApiResult.done(known);
         }
         return scene.ask(terms -> scene.clients().ec2().subnets(eni.vpcId(), terms))
                 .map(all ->

@@ -6,7 +6,6 @@ import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.util.List;
-import java.util.Optional;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.vip.aws.AwsProblem;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
@@ -21,10 +20,6 @@ import org.pgwatchdog.vip.aws.api.FaultKind;
 /// @param zone `aws_availability_zone`; if empty, the zone of this node
 record ZoneCheck(AwsScene scene, Refusals refusals, String zone) {
     List<CheckFinding> look() {
-        Optional<String> blocked = scene.blocked();
-        if (blocked.isPresent()) {
-            return skipped(blocked.get()).alone();
-        }
         String wanted = zone.isEmpty() ? own() : zone;
         if (wanted.isEmpty()) {
             return skipped("the metadata do not say which zone this is").alone();
@@ -75,6 +70,6 @@ record ZoneCheck(AwsScene scene, Refusals refusals, String zone) {
     }
 
     private String own() {
-        return scene.place() instanceof ApiResult.Done<Place>(var here) ? here.zone() : "";
+        return scene.here(Place::zone);
     }
 }

@@ -1,5 +1,7 @@
 package org.pgwatchdog.vip.aws.api;
 
+import java.util.List;
+
 /// Why a call failed.
 ///
 /// @param kind what can be done about it
@@ -13,6 +15,11 @@ public record ApiFault(
     /// An error that was found on this side, without an answer from AWS.
     public static ApiFault local(FaultKind kind, String call, String target, String message) {
         return new ApiFault(kind, call, target, kind.name(), message, "");
+    }
+
+    /// Whether it is of one of these kinds.
+    public boolean is(FaultKind... kinds) {
+        return List.of(kinds).contains(kind);
     }
 
     /// Whether the call may have been sent and its effect is unknown.

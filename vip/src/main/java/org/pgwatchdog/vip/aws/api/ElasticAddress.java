@@ -19,6 +19,11 @@ public record ElasticAddress(
         return associationId.isEmpty();
     }
 
+    /// The address and its id, for messages.
+    public String text() {
+        return publicIp + " (" + allocationId + ")";
+    }
+
     /// The interface and instance that have it, for messages.
     public String holder() {
         return free() ? "nobody" : interfaceId + (instanceId.isEmpty() ? "" : " of " + instanceId);

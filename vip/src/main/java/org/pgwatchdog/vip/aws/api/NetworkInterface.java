@@ -54,6 +54,11 @@ public record NetworkInterface(
                 "");
     }
 
+    /// Whether it is not attached to this instance. False if the instance is not known.
+    public boolean isForeignTo(String instance) {
+        return !instance.isEmpty() && !instanceId.equals(instance);
+    }
+
     /// Instance, name and account, for messages.
     public String owner() {
         var words = new ArrayList<String>();
