@@ -62,72 +62,6 @@ public record AwsSettings(
         }
     }
 
-    /// Settings with the node's own permissions for everything except the route tables.
-    public AwsSettings(
-            String region,
-            Optional<URI> ec2Endpoint,
-            Optional<URI> route53Endpoint,
-            Optional<URI> imdsEndpoint,
-            Optional<URI> stsEndpoint,
-            String roleArn,
-            RouteTable routeTable,
-            Eip eip,
-            Route53 route53,
-            String availabilityZone,
-            boolean azCheck,
-            boolean interruptionCheck,
-            Duration apiTimeout,
-            OnApiError onApiError) {
-        this(
-                region,
-                ec2Endpoint,
-                route53Endpoint,
-                imdsEndpoint,
-                stsEndpoint,
-                roleArn,
-                routeTable,
-                eip,
-                route53,
-                availabilityZone,
-                azCheck,
-                interruptionCheck,
-                apiTimeout,
-                onApiError,
-                Identity.OWN);
-    }
-
-    /// Settings without the check for an interruption of the host.
-    public AwsSettings(
-            String region,
-            Optional<URI> ec2Endpoint,
-            Optional<URI> route53Endpoint,
-            Optional<URI> imdsEndpoint,
-            Optional<URI> stsEndpoint,
-            String roleArn,
-            RouteTable routeTable,
-            Eip eip,
-            Route53 route53,
-            String availabilityZone,
-            boolean azCheck,
-            Duration apiTimeout,
-            OnApiError onApiError) {
-        this(
-                region,
-                ec2Endpoint,
-                route53Endpoint,
-                imdsEndpoint,
-                stsEndpoint,
-                roleArn,
-                routeTable,
-                eip,
-                route53,
-                availabilityZone,
-                azCheck,
-                false,
-                apiTimeout,
-                onApiError);
-    }
-
     /// The credentials and roles for the calls, in addition to `aws_role_arn`.
     ///
     /// @param profile `aws_profile`
@@ -166,4 +100,70 @@ public record AwsSettings(
             boolean deleteOnRelease,
             boolean compareAndSwap,
             Optional<Endpoint> resolver) {}
+
+    /// Only for programs written against an earlier release: the node's own identity.
+    public AwsSettings(
+            String region,
+            Optional<URI> ec2Endpoint,
+            Optional<URI> route53Endpoint,
+            Optional<URI> imdsEndpoint,
+            Optional<URI> stsEndpoint,
+            String roleArn,
+            RouteTable routeTable,
+            Eip eip,
+            Route53 route53,
+            String availabilityZone,
+            boolean azCheck,
+            boolean interruptionCheck,
+            Duration apiTimeout,
+            OnApiError onApiError) {
+        this(
+                region,
+                ec2Endpoint,
+                route53Endpoint,
+                imdsEndpoint,
+                stsEndpoint,
+                roleArn,
+                routeTable,
+                eip,
+                route53,
+                availabilityZone,
+                azCheck,
+                interruptionCheck,
+                apiTimeout,
+                onApiError,
+                Identity.OWN);
+    }
+
+    /// Only for programs written against an earlier release: no check for an interruption of the host.
+    public AwsSettings(
+            String region,
+            Optional<URI> ec2Endpoint,
+            Optional<URI> route53Endpoint,
+            Optional<URI> imdsEndpoint,
+            Optional<URI> stsEndpoint,
+            String roleArn,
+            RouteTable routeTable,
+            Eip eip,
+            Route53 route53,
+            String availabilityZone,
+            boolean azCheck,
+            Duration apiTimeout,
+            OnApiError onApiError) {
+        this(
+                region,
+                ec2Endpoint,
+                route53Endpoint,
+                imdsEndpoint,
+                stsEndpoint,
+                roleArn,
+                routeTable,
+                eip,
+                route53,
+                availabilityZone,
+                azCheck,
+                false,
+                apiTimeout,
+                onApiError);
+    }
 }

@@ -15,6 +15,9 @@ import org.pgwatchdog.wire.auth.WatchdogKey;
 /// The whole configuration of pgwatchdog: one immutable record for each module, all of it validated. No other class
 /// reads keys and texts.
 ///
+/// These records get no more components, because their constructors are released. New parameters go into a record that
+/// defines and reads them itself, as [ReplicationSettings] does, with a method here like [#replication].
+///
 /// @param cluster the settings of the core
 /// @param peers the generation of the protocol, and where peers connect to
 /// @param auth the cluster's key
@@ -56,8 +59,12 @@ public record WatchdogSettings(
 
     /// How the replication between the backends is managed.
     public ReplicationSettings replication() {
-        return ReplicationSettings.of(
-                new ConfigValues(effective, Set.of(), new ConfProblems(), new ConfProblems()));
+        return ReplicationSettings.of(values());
+    }
+
+    /// The checked values, for a record that reads its own parameters.
+    ConfigValues values() {
+        return new ConfigValues(effective, Set.of(), new ConfProblems(), new ConfProblems());
     }
 
     /// The generations of the watchdog protocol.
@@ -79,7 +86,7 @@ public record WatchdogSettings(
             Optional<String> listenAddress,
             int listenPort,
             boolean minorityMayLead) {
-        /// Settings under which a minority may not lead.
+        /// Only for programs written against an earlier release: a minority may not lead.
         public Peers(Protocol protocol, Optional<String> listenAddress, int listenPort) {
             this(protocol, listenAddress, listenPort, false);
         }
@@ -91,7 +98,7 @@ public record WatchdogSettings(
     /// @param accepted `wd_authkey_accepted`: a key with which others may sign, too
     /// @param method `wd_auth_method`
     public record Auth(WatchdogKey key, WatchdogKey accepted, AuthMethod method) {
-        /// One key.
+        /// Only for programs written against an earlier release: one key.
         public Auth(WatchdogKey key, AuthMethod method) {
             this(key, WatchdogKey.NONE, method);
         }
@@ -184,106 +191,6 @@ public record WatchdogSettings(
         }
     }
 
-    /// The virtual IP.
-    ///
-    /// @param methods `vip_method` in the order written, without duplicates, at least one
-    /// @param delegateIp `delegate_ip`, empty = no virtual IP
-    /// @param interfaceName `vip_interface`, may be empty
-    /// @param prefixLength `vip_prefix_length`
-    /// @param lease `vip_lease`, zero = none
-    /// @param commandTimeout `vip_command_timeout`
-    /// @param checkInterval `vip_check_interval`
-    /// @param commands the commands of `vip_method` `command`
-    /// @param escalationCommand `wd_escalation_command`, may be empty
-    /// @param deEscalationCommand `wd_de_escalation_command`, may be empty
-    /// @param clearMemqcacheOnEscalation `clear_memqcache_on_escalation`
-    /// @param monitoredInterfaces `wd_monitoring_interfaces_list`, empty = none; `any` alone = all
-    /// @param boundToProcess `vip_bound_to_process`
-    /// @param moreAddresses `vip_more_addresses`, raised and dropped together with `delegateIp`
-    public record Vip(
-            List<VipMethod> methods,
-            Optional<String> delegateIp,
-            String interfaceName,
-            int prefixLength,
-            Duration lease,
-            Duration commandTimeout,
-            Duration checkInterval,
-            VipCommands commands,
-            String escalationCommand,
-            String deEscalationCommand,
-            boolean clearMemqcacheOnEscalation,
-            List<String> monitoredInterfaces,
-            boolean boundToProcess,
-            List<String> moreAddresses) {
-        public Vip {
-            moreAddresses = List.copyOf(moreAddresses);
-            methods = List.copyOf(methods);
-            monitoredInterfaces = List.copyOf(monitoredInterfaces);
-        }
-
-        /// One address.
-        public Vip(
-                List<VipMethod> methods,
-                Optional<String> delegateIp,
-                String interfaceName,
-                int prefixLength,
-                Duration lease,
-                Duration commandTimeout,
-                Duration checkInterval,
-                VipCommands commands,
-                String escalationCommand,
-                String deEscalationCommand,
-                boolean clearMemqcacheOnEscalation,
-                List<String> monitoredInterfaces,
-                boolean boundToProcess) {
-            this(
-                    methods,
-                    delegateIp,
-                    interfaceName,
-                    prefixLength,
-                    lease,
-                    commandTimeout,
-                    checkInterval,
-                    commands,
-                    escalationCommand,
-                    deEscalationCommand,
-                    clearMemqcacheOnEscalation,
-                    monitoredInterfaces,
-                    boundToProcess,
-                    List.of());
-        }
-
-        /// A virtual IP on `vip_interface`.
-        public Vip(
-                List<VipMethod> methods,
-                Optional<String> delegateIp,
-                String interfaceName,
-                int prefixLength,
-                Duration lease,
-                Duration commandTimeout,
-                Duration checkInterval,
-                VipCommands commands,
-                String escalationCommand,
-                String deEscalationCommand,
-                boolean clearMemqcacheOnEscalation,
-                List<String> monitoredInterfaces) {
-            this(
-                    methods,
-                    delegateIp,
-                    interfaceName,
-                    prefixLength,
-                    lease,
-                    commandTimeout,
-                    checkInterval,
-                    commands,
-                    escalationCommand,
-                    deEscalationCommand,
-                    clearMemqcacheOnEscalation,
-                    monitoredInterfaces,
-                    false);
-        }
-    }
-
     /// The native commands around the address (protocol v4, 11.4).
     ///
     /// @param ifCmdPath `if_cmd_path`
@@ -367,7 +274,7 @@ public record WatchdogSettings(
             Optional<Endpoint> httpListen,
             Optional<Endpoint> leaderListen,
             Path stateDirectory) {
-        /// Settings without a port for load balancers.
+        /// Only for programs written against an earlier release: no port for load balancers.
         public Control(
                 Path directory,
                 Optional<String> group,
@@ -401,9 +308,109 @@ public record WatchdogSettings(
             eventCodes = List.copyOf(eventCodes);
         }
 
-        /// A log without such a command.
+        /// Only for programs written against an earlier release: no command for events.
         public Log(LogFormat format, LogLevel level) {
             this(format, level, "", List.of());
+        }
+    }
+
+    /// The virtual IP.
+    ///
+    /// @param methods `vip_method` in the order written, without duplicates, at least one
+    /// @param delegateIp `delegate_ip`, empty = no virtual IP
+    /// @param interfaceName `vip_interface`, may be empty
+    /// @param prefixLength `vip_prefix_length`
+    /// @param lease `vip_lease`, zero = none
+    /// @param commandTimeout `vip_command_timeout`
+    /// @param checkInterval `vip_check_interval`
+    /// @param commands the commands of `vip_method` `command`
+    /// @param escalationCommand `wd_escalation_command`, may be empty
+    /// @param deEscalationCommand `wd_de_escalation_command`, may be empty
+    /// @param clearMemqcacheOnEscalation `clear_memqcache_on_escalation`
+    /// @param monitoredInterfaces `wd_monitoring_interfaces_list`, empty = none; `any` alone = all
+    /// @param boundToProcess `vip_bound_to_process`
+    /// @param moreAddresses `vip_more_addresses`, raised and dropped together with `delegateIp`
+    public record Vip(
+            List<VipMethod> methods,
+            Optional<String> delegateIp,
+            String interfaceName,
+            int prefixLength,
+            Duration lease,
+            Duration commandTimeout,
+            Duration checkInterval,
+            VipCommands commands,
+            String escalationCommand,
+            String deEscalationCommand,
+            boolean clearMemqcacheOnEscalation,
+            List<String> monitoredInterfaces,
+            boolean boundToProcess,
+            List<String> moreAddresses) {
+        public Vip {
+            moreAddresses = List.copyOf(moreAddresses);
+            methods = List.copyOf(methods);
+            monitoredInterfaces = List.copyOf(monitoredInterfaces);
+        }
+
+        /// Only for programs written against an earlier release: one address.
+        public Vip(
+                List<VipMethod> methods,
+                Optional<String> delegateIp,
+                String interfaceName,
+                int prefixLength,
+                Duration lease,
+                Duration commandTimeout,
+                Duration checkInterval,
+                VipCommands commands,
+                String escalationCommand,
+                String deEscalationCommand,
+                boolean clearMemqcacheOnEscalation,
+                List<String> monitoredInterfaces,
+                boolean boundToProcess) {
+            this(
+                    methods,
+                    delegateIp,
+                    interfaceName,
+                    prefixLength,
+                    lease,
+                    commandTimeout,
+                    checkInterval,
+                    commands,
+                    escalationCommand,
+                    deEscalationCommand,
+                    clearMemqcacheOnEscalation,
+                    monitoredInterfaces,
+                    boundToProcess,
+                    List.of());
+        }
+
+        /// Only for programs written against an earlier release: one address, not bound to the process.
+        public Vip(
+                List<VipMethod> methods,
+                Optional<String> delegateIp,
+                String interfaceName,
+                int prefixLength,
+                Duration lease,
+                Duration commandTimeout,
+                Duration checkInterval,
+                VipCommands commands,
+                String escalationCommand,
+                String deEscalationCommand,
+                boolean clearMemqcacheOnEscalation,
+                List<String> monitoredInterfaces) {
+            this(
+                    methods,
+                    delegateIp,
+                    interfaceName,
+                    prefixLength,
+                    lease,
+                    commandTimeout,
+                    checkInterval,
+                    commands,
+                    escalationCommand,
+                    deEscalationCommand,
+                    clearMemqcacheOnEscalation,
+                    monitoredInterfaces,
+                    false);
         }
     }
 }

@@ -3,7 +3,6 @@ package org.pgwatchdog.bridge.conf;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -38,9 +37,7 @@ public sealed interface WitnessSettings {
 
     /// The store of this configuration, if it has one.
     static Optional<WitnessSettings> of(WatchdogSettings settings) {
-        var values =
-                new ConfigValues(
-                        settings.effective(), Set.of(), new ConfProblems(), new ConfProblems());
+        ConfigValues values = settings.values();
         return parse(
                 values.text(KEY), values.optional("aws_endpoint_url_s3").flatMap(Validators::url));
     }
