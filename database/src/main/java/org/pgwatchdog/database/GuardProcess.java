@@ -16,6 +16,9 @@ import org.slf4j.LoggerFactory;
 final class GuardProcess {
     static final String SCRIPT = "primary-fence.sh";
 
+    /// The variable with the script's text. As an argument it would fill `ps`, and `pgrep -f` would find its words.
+    private static final String TEXT = "PGWATCHDOG_SCRIPT";
+
     private static final Logger LOG = LoggerFactory.getLogger(GuardProcess.class);
 
     private final Process process;
@@ -26,13 +29,15 @@ final class GuardProcess {
 
     /// Starts it with the words of [#arguments].
     static GuardProcess start(List<String> arguments) throws IOException {
-        List<String> words = new ArrayList<>(List.of("/bin/sh", "-c", script(), SCRIPT));
+        List<String> words =
+                new ArrayList<>(List.of("/bin/sh", "-c", "eval \"$" + TEXT + "\"", SCRIPT));
         words.addAll(arguments);
-        return new GuardProcess(
+        ProcessBuilder builder =
                 new ProcessBuilder(words)
                         .redirectOutput(Redirect.DISCARD)
-                        .redirectError(Redirect.INHERIT)
-                        .start());
+                        .redirectError(Redirect.INHERIT);
+        builder.environment().put(TEXT, script());
+        return new GuardProcess(builder.start());
     }
 
     /// What the script needs to guard these servers.
