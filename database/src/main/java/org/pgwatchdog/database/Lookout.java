@@ -115,6 +115,7 @@ final class Lookout {
             changed = server.look();
             if (changed) {
                 alarm.wake();
+                server.primary().ifPresent(it -> ExitWatch.start(it, () -> !closed, this::hurry));
             }
             boolean isNew =
                     server.isAllowed()

@@ -8,6 +8,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.time.Duration;
 import org.pgwatchdog.command.CFunction;
 
 /// Calls into the C library with memory that was allocated beforehand, so that a call allocates nothing. 64-bit Linux.
@@ -33,12 +34,32 @@ final class SystemCalls {
     private static final int TIMER_ABSTIME = 1;
     private static final int SCHED_FIFO = 1;
     private static final int NICE_MIN = -20;
+    private static final short POLLIN = 1;
+
+    /// The shortest time slice that the kernel gives, in nanoseconds.
+    private static final long SLICE_MIN = 100_000;
+
+    /// The size of the first `struct sched_attr`.
+    private static final int SCHED_ATTR_BYTES = 48;
+
+    /// Numbers of calls for which older C libraries have no function. The first is the same on all processors.
+    private static final int PIDFD_OPEN = 434;
+
+    private static final int SCHED_SETATTR =
+            switch (System.getProperty("os.arch")) {
+                case "amd64" -> 314;
+                case "aarch64" -> 274;
+                default -> -1;
+            };
+
     private static final long SECOND = 1_000_000_000L;
 
     private static final CFunction KILL = CFunction.named("kill");
     private static final CFunction OPEN = CFunction.named("open");
     private static final CFunction READ = CFunction.named("read");
     private static final CFunction CLOSE = CFunction.named("close");
+    private static final CFunction POLL = CFunction.named("poll");
+    private static final CFunction SYSCALL = CFunction.named("syscall");
     private static final CFunction CLOCK_GETTIME = CFunction.named("clock_gettime");
     private static final CFunction TIMERFD_CREATE = CFunction.named("timerfd_create");
     private static final CFunction TIMERFD_SETTIME = CFunction.named("timerfd_settime");
@@ -55,7 +76,7 @@ final class SystemCalls {
     SystemCalls(int readMax) {
         Arena arena = Arena.ofAuto();
         this.errno = arena.allocate(Linker.Option.captureStateLayout());
-        this.time = arena.allocate(32, 8);
+        this.time = arena.allocate(SCHED_ATTR_BYTES, 8);
         this.text = arena.allocate(Math.max(readMax, Long.BYTES), 8);
         this.bytes = new byte[readMax];
     }
@@ -135,13 +156,37 @@ final class SystemCalls {
         long _ = call(READ, fd, text.address(), Long.BYTES, 0);
     }
 
+    /// A file descriptor for [#awaitEnd] of a process; negative if it has ended, or before Linux 5.3.
+    int openProcess(long pid) {
+        return (int) call(SYSCALL, PIDFD_OPEN, pid, 0, 0);
+    }
+
+    /// Waits until the process of [#openProcess] has ended.
+    ///
+    /// @return whether it has
+    boolean awaitEnd(int fd, Duration limit) {
+        time.set(JAVA_INT, 0, fd);
+        time.set(ValueLayout.JAVA_SHORT, 4, POLLIN);
+        return (int) call(POLL, time.address(), 1, limit.toMillis(), 0) > 0;
+    }
+
     /// Has the kernel run this thread before all others that want a processor, as far as this user may ask for that: by
-    /// real-time scheduling with the lowest priority, else by nice level -20.
+    /// real-time scheduling with the lowest priority, else by nice level -20 and a short time slice.
     void runFirst() {
         time.set(JAVA_INT, 0, 1);
         if ((int) call(SCHED_SETSCHEDULER, 0, SCHED_FIFO, time.address(), 0) != 0) {
+            shortenSlice();
             long _ = call(SETPRIORITY, 0, 0, NICE_MIN, 0);
         }
+    }
+
+    /// Since Linux 6.12 the thread with the shortest slice runs first among those that wake up, and anybody may ask for one
+    /// (`sched_setattr(2)`, `sched_runtime`). Earlier kernels ignore it.
+    private void shortenSlice() {
+        time.fill((byte) 0);
+        time.set(JAVA_INT, 0, SCHED_ATTR_BYTES);
+        time.set(JAVA_LONG, 24, SLICE_MIN);
+        long _ = call(SYSCALL, SCHED_SETATTR, 0, time.address(), 0);
     }
 
     private long call(CFunction function, long first, long second, long third, long fourth) {

@@ -47,6 +47,10 @@ public final class FencedDatabases implements PrimaryFence.Listener, AutoCloseab
     private final IntConsumer died;
     private final CountDownLatch looked = new CountDownLatch(1);
     private final SortedMap<Integer, Integer> ended = new TreeMap<>();
+
+    /// Those that this node is ending itself.
+    private final SortedSet<Integer> ending = new TreeSet<>();
+
     private SortedSet<Integer> primaries = new TreeSet<>();
     private SortedMap<Integer, WalPosition> heldBack = new TreeMap<>();
     private List<Integer> allowed = List.of();
@@ -135,6 +139,7 @@ public final class FencedDatabases implements PrimaryFence.Listener, AutoCloseab
                 servers.stream()
                         .filter(server -> primaries.contains(server.backend()))
                         .filter(server -> !backends.contains(server.backend()))
+                        .filter(server -> !ending.contains(server.backend()))
                         .filter(FencedDatabases::hasDied)
                         .map(PrimaryFence.Server::backend)
                         .toList();
@@ -187,16 +192,22 @@ public final class FencedDatabases implements PrimaryFence.Listener, AutoCloseab
             core.accept(new Event.PrimaryEnded(backend, false, "this node does not fence it"));
             return;
         }
+        synchronized (this) {
+            ending.add(backend);
+        }
         Thread.ofVirtual()
                 .name("end-primary")
                 .start(() -> {
                     int timeline = timelineOf(backend);
                     Outcome outcome = now.end(backend, orderly);
-                    if (outcome.isFenced()) {
-                        synchronized (this) {
+                    synchronized (this) {
+                        ending.remove(backend);
+                        if (outcome.isFenced()) {
                             primaries.remove(backend);
                             ended.put(backend, timeline);
                         }
+                    }
+                    if (outcome.isFenced()) {
                         report();
                     }
                     core.accept(

@@ -1,0 +1,28 @@
+package org.pgwatchdog.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+final class ExitWatchTest {
+    @Test
+    void tellsOfTheEndOfAProcessAndNotBefore() throws Exception {
+        Process server = new ProcessBuilder("sleep", "600").start();
+        try {
+            CountDownLatch ended = new CountDownLatch(1);
+            ExitWatch.start(
+                    new Postmaster(server.pid(), ProcessStat.started(server.pid())),
+                    () -> true,
+                    ended::countDown);
+            assertThat(ended.await(300, TimeUnit.MILLISECONDS)).isFalse();
+
+            server.destroyForcibly();
+
+            assertThat(ended.await(20, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            server.destroyForcibly();
+        }
+    }
+}
