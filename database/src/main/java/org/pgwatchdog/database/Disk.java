@@ -1,16 +1,19 @@
 package org.pgwatchdog.database;
 
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.Objects;
 
 /// Changes of files that survive a crash of the host, and that PostgreSQL can read also if root makes them.
@@ -41,7 +44,7 @@ final class Disk {
     static void note(Path file, String text) throws IOException {
         Path directory = Objects.requireNonNull(file.getParent());
         boolean _ =
-                HostFiles.replace(
+                replace(
                         directory,
                         String.valueOf(file.getFileName()),
                         text.getBytes(StandardCharsets.UTF_8));
@@ -69,5 +72,26 @@ final class Disk {
             }
         }
         Files.deleteIfExists(directory);
+    }
+
+    /// Gives a file its new content in one step. When this returns, that is on the disk.
+    ///
+    /// @return false if it had this content already
+    static boolean replace(Path directory, String name, byte[] content) throws IOException {
+        Path file = directory.resolve(name);
+        if (Files.isRegularFile(file) && Arrays.equals(Files.readAllBytes(file), content)) {
+            return false;
+        }
+        Path part = directory.resolve(name + ".pgwatchdog");
+        Files.deleteIfExists(part);
+        try (FileChannel channel =
+                FileChannel.open(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            ownLike(part, directory, "rw-------");
+            Channels.newOutputStream(channel).write(content);
+            channel.force(true);
+        }
+        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+        sync(directory);
+        return true;
     }
 }

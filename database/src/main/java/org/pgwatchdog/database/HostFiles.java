@@ -1,15 +1,10 @@
 package org.pgwatchdog.database;
 
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -58,7 +53,7 @@ final class HostFiles {
     /// Writes them into a data directory.
     void putInto(Path directory) throws IOException {
         for (Map.Entry<String, byte[]> file : files.entrySet()) {
-            replace(directory, file.getKey(), file.getValue());
+            Disk.replace(directory, file.getKey(), file.getValue());
         }
         for (Map.Entry<String, Path> link : links.entrySet()) {
             Files.deleteIfExists(directory.resolve(link.getKey()));
@@ -82,7 +77,7 @@ final class HostFiles {
     static boolean write(DataDirectory data, Path directory, Upstream upstream) throws IOException {
         if (!upstream.password().isEmpty()) {
             String password = upstream.password().replace("\\", "\\\\").replace(":", "\\:");
-            replace(
+            Disk.replace(
                     directory,
                     PASSWORDS,
                     ("*:*:*:*:" + password + "\n").getBytes(StandardCharsets.UTF_8));
@@ -98,32 +93,11 @@ final class HostFiles {
                                 .collect(Collectors.joining())
                         + line("primary_conninfo", conninfo(data, upstream))
                         + line("primary_slot_name", upstream.slot());
-        return replace(directory, AUTO, after.getBytes(StandardCharsets.ISO_8859_1));
+        return Disk.replace(directory, AUTO, after.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     private static String line(String key, String value) {
         String line = key + " = '" + value.replace("\\", "\\\\").replace("'", "''") + "'\n";
         return new String(line.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
-    }
-
-    /// Gives a file its new content in one step. When this returns, that is on the disk.
-    ///
-    /// @return false if it had this content already
-    static boolean replace(Path directory, String name, byte[] content) throws IOException {
-        Path file = directory.resolve(name);
-        if (Files.isRegularFile(file) && Arrays.equals(Files.readAllBytes(file), content)) {
-            return false;
-        }
-        Path part = directory.resolve(name + ".pgwatchdog");
-        Files.deleteIfExists(part);
-        try (FileChannel channel =
-                FileChannel.open(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            Disk.ownLike(part, directory, "rw-------");
-            Channels.newOutputStream(channel).write(content);
-            channel.force(true);
-        }
-        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-        Disk.sync(directory);
-        return true;
     }
 }
