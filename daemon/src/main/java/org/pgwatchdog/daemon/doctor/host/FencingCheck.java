@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.CommandLine;
+import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.CommandRunner;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.placement.LocalServers;
@@ -97,8 +98,18 @@ record FencingCheck(WatchdogSettings settings) {
 
     private Optional<CheckFinding> dropIn(String name, PrimaryFence.Server server) {
         Optional<String> unit = PostgresUnit.of(ROOT, server.dataDirectory());
-        if (unit.filter(FencingCheck::asksFirst).isPresent()) {
+        Optional<CommandOutcome> shown = unit.map(FencingCheck::commandsBeforeStart);
+        if (shown.filter(text -> text.printed().contains(FenceDropIn.SCRIPT)).isPresent()) {
             return Optional.empty();
+        }
+        if (shown.filter(CommandOutcome.TimedOut.class::isInstance).isPresent()) {
+            return Optional.of(
+                    warn(
+                            name
+                                    + "systemd did not say in time whether "
+                                    + unit.orElseThrow()
+                                    + " asks pgwatchdog before a start",
+                            "run pgwatchdog doctor again"));
         }
         return Optional.of(
                 warn(
@@ -113,10 +124,10 @@ record FencingCheck(WatchdogSettings settings) {
                                         + " before each start (docs/safety.md)"));
     }
 
-    /// Whether systemd knows the drop-in; a file alone does nothing.
-    private static boolean asksFirst(String unit) {
+    /// As systemd knows them; a drop-in that it has not read does nothing.
+    private static CommandOutcome commandsBeforeStart(String unit) {
         CommandLine show =
                 CommandLine.shell("systemctl", "systemctl show -p ExecStartPre '" + unit + "'");
-        return new CommandRunner().runQuietly(show, LIMIT).printed().contains(FenceDropIn.SCRIPT);
+        return new CommandRunner().runQuietly(show, LIMIT);
     }
 }
