@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.ConfEdit;
 import org.pgwatchdog.bridge.conf.ConfEntry;
+import org.pgwatchdog.bridge.conf.OldRelease;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.control.HookEvent;
 import org.pgwatchdog.daemon.wiring.ServedAddresses;
@@ -39,7 +40,11 @@ final class PoolChanges {
         if (mode == BridgeSettings.Mode.MANAGED) {
             edit.set("health_check_period", "0");
             edit.set("failover_on_backend_error", "off");
-            if (!value(ON_SHUTDOWN).map(PoolChanges::isOff).orElse(true)) {
+            // Without the line it is on in 4.3.5 and 4.5.0, among others, whatever their sample
+            // says.
+            if (!value(ON_SHUTDOWN)
+                    .map(PoolChanges::isOff)
+                    .orElse(OldRelease.isOld(conf.original()))) {
                 edit.set(ON_SHUTDOWN, "off");
             }
         }

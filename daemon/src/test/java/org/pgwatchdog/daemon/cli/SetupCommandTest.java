@@ -440,7 +440,8 @@ class SetupCommandTest {
                 pool,
                 WATCHDOG
                         + "backend_hostname0 = 'db'\nbackend_port0 = 5432\nhealth_check_period = 7\n"
-                        + "failover_on_backend_shutdown = on\n");
+                        // As in pgpool's sample; its default is on all the same.
+                        + "#failover_on_backend_shutdown = off\n");
 
         assertThat(execute("--edit-pgpool")).as("%s", err).isZero();
 
