@@ -16,6 +16,9 @@ public final class Upkeep {
     /// The same for the cluster's primary, which a failover may be about to replace.
     private static final Duration RESTART_OF_PRIMARY = Duration.ofSeconds(10);
 
+    /// The same while a failover replaces it. The pools still send writes there, which a standby would refuse.
+    private static final Duration RESTART_OF_REPLACED = Duration.ofSeconds(3);
+
     /// How long a standby may receive nothing from a primary that answers, before it is kept from clients and from promotion.
     private static final Duration STALLED = Duration.ofSeconds(10);
 
@@ -257,7 +260,8 @@ public final class Upkeep {
                     primary == backend || primary < 0
                             ? after(RESTART_OF_PRIMARY, Step.START_HELD_BACK)
                             : after(RESTART, Step.START);
-            case CRASHED_STANDBY -> after(RESTART, Step.START);
+            case CRASHED_STANDBY ->
+                    after(primary == backend ? RESTART_OF_REPLACED : RESTART, Step.START);
             case EMPTY ->
                     unusable(
                             view,

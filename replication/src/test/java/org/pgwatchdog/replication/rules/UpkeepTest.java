@@ -50,6 +50,13 @@ final class UpkeepTest {
     }
 
     @Test
+    void aPrimaryThatIsBeingReplacedStaysDownWhilePoolsWriteToIt() {
+        view = view(1, 0, 1);
+        assertThat(during(3, down(1, State.CRASHED_STANDBY, 1, 90))).isEmpty();
+        assertThat(during(1, down(1, State.CRASHED_STANDBY, 1, 90))).containsExactly(Step.START);
+    }
+
+    @Test
     void anOldPrimaryThatItsHostHasStartedAsAStandbyFollowsAtOnce() {
         assertThat(during(1, down(1, State.STARTING, 1, 90))).isEmpty();
         assertThat(during(1, cutOff(1, 1, 100))).containsExactly(Step.FOLLOW);
