@@ -150,25 +150,9 @@ final class Database implements AutoCloseable {
         if (wasPromoting) {
             promoting = false;
         }
-        if (!cutOffInFile || !report.is(Report.State.STANDBY)) {
-            return report;
-        }
-        Report.Server server = report.server();
-        Report.Receiver none =
-                new Report.Receiver(
-                        Report.Receiver.NOBODY, report.receiver().activity(), "", false);
-        return new Report(
-                report.backend(),
-                report.state(),
-                report.systemId(),
-                report.position(),
-                new Report.Server(
-                        server.version(),
-                        server.replayed(),
-                        none,
-                        server.synchronousNames(),
-                        server.slots()),
-                report.trouble());
+        return cutOffInFile && report.is(Report.State.STANDBY)
+                ? report.withoutSource(report.receiver().activity())
+                : report;
     }
 
     private boolean isPromoting() {

@@ -83,6 +83,17 @@ final class Failover {
         return Reply.failed(-1, "no standby is promoted: this node is not the leader");
     }
 
+    /// Looks at the databases and decides as if the primary were dead, but takes no step. Java needs some tenths of a second
+    /// for the first use of all that, which clients would wait otherwise.
+    void rehearse() {
+        look();
+        reports.replaceAll((id, report) ->
+                id == wish.lost()
+                        ? report.with(Report.State.CRASHED_PRIMARY)
+                        : report.withoutSource(Report.Activity.ABSENT));
+        var _ = succession.next(Duration.ZERO, cluster.view(), reports.values());
+    }
+
     private void take(Succession.Step step) {
         switch (step) {
             case Succession.Step.Done _ -> {}

@@ -54,6 +54,7 @@ public final class Replication implements AutoCloseable {
     private volatile String vacancy = "";
     private List<Report.State> states = List.of();
     private long statesSince;
+    private boolean rehearsed;
 
     /// What has been tried so far to fill the present vacancy.
     private @Nullable Failover filling;
@@ -188,6 +189,7 @@ public final class Replication implements AutoCloseable {
     private void watch() {
         while (Pace.sleep(WATCH)) {
             try {
+                rehearseOnce();
                 if (!isVacant()) {
                     states = List.of();
                     filling = null;
@@ -197,6 +199,15 @@ public final class Replication implements AutoCloseable {
             } catch (RuntimeException fault) { // The next look may go better.
                 LOG.error("looking for the primary failed", fault);
             }
+        }
+    }
+
+    /// On each node, because any may lead next.
+    private void rehearseOnce() {
+        int primary = rehearsed ? -1 : cluster.view().primary();
+        if (primary >= 0) {
+            rehearsed = true;
+            failover(primary, furthest(plan.backends()), false, false).rehearse();
         }
     }
 

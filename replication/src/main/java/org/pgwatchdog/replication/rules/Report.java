@@ -118,6 +118,18 @@ public record Report(
         return new Report(backend, state, systemId, position, server, other);
     }
 
+    /// The same of a standby that is to receive from nobody.
+    public Report withoutSource(Activity activity) {
+        Server cutOff =
+                new Server(
+                        server.version(),
+                        server.replayed(),
+                        new Receiver(Receiver.NOBODY, activity, "", false),
+                        server.synchronousNames(),
+                        server.slots());
+        return new Report(backend, state, systemId, position, cutOff, trouble);
+    }
+
     public boolean is(State some) {
         return state == some;
     }
