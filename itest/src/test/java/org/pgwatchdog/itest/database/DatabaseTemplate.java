@@ -16,7 +16,7 @@ import org.pgwatchdog.itest.net.Command;
 public final class DatabaseTemplate {
 
     /// The table of [WriteProbe].
-    static final String TABLE = "writes";
+    public static final String TABLE = "writes";
 
     private static final Path EXTENSION =
             Path.of("/usr/share/postgresql/15/extension/pgpool_recovery.control");

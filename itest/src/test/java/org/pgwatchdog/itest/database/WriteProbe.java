@@ -1,12 +1,7 @@
 package org.pgwatchdog.itest.database;
 
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,13 +20,8 @@ public final class WriteProbe implements AutoCloseable {
     private static final int LANES = 4;
     private static final int PERIOD_MILLIS = Integer.getInteger("itest.write.millis", 200);
     private static final int ANSWER_MILLIS = 1_000;
-    private static final int PROTOCOL = 3 << 16;
-    private static final int MESSAGE_MAX = 65_536;
-    private static final byte[] STARTUP = startup();
-    private static final byte[] INSERT =
-            message('Q', "insert into " + DatabaseTemplate.TABLE + " default values");
-
-    private static final byte[] TERMINATE = {'X', 0, 0, 0, 4};
+    private static final String INSERT =
+            "insert into " + DatabaseTemplate.TABLE + " default values";
 
     private final InetSocketAddress target;
     private final Netns client;
@@ -133,57 +123,8 @@ public final class WriteProbe implements AutoCloseable {
     }
 
     private void attempt() throws IOException {
-        try (Socket socket = new Socket()) {
-            socket.setSoTimeout(ANSWER_MILLIS);
-            socket.setTcpNoDelay(true);
-            socket.connect(target, ANSWER_MILLIS);
-            DataOutputStream out = new DataOutputStream(socket.getOutputStream());
-            DataInputStream in = new DataInputStream(socket.getInputStream());
-            out.write(STARTUP);
-            awaitMessage(in, 'Z');
-            out.write(INSERT);
-            awaitMessage(in, 'C');
-            out.write(TERMINATE);
+        try (ClientSession session = new ClientSession(target, ANSWER_MILLIS)) {
+            session.send(INSERT);
         }
-    }
-
-    private static void awaitMessage(DataInputStream in, char wanted) throws IOException {
-        long end = System.nanoTime() + ANSWER_MILLIS * 1_000_000L;
-        while (System.nanoTime() - end < 0) {
-            char type = (char) in.readUnsignedByte();
-            int length = in.readInt() - 4;
-            if (length < 0 || length > MESSAGE_MAX) {
-                throw new IOException("a message of " + length + " bytes");
-            }
-            byte[] body = in.readNBytes(length);
-            if (type == 'E') {
-                String fields = new String(body, StandardCharsets.UTF_8);
-                throw new IOException(fields.replace('\0', ' ').strip());
-            }
-            if (type == wanted) {
-                return;
-            }
-        }
-        throw new IOException("no message " + wanted + " within " + ANSWER_MILLIS + " ms");
-    }
-
-    private static byte[] startup() {
-        String text =
-                String.join("\0", "user", PostgresServer.USER, "database", "postgres", "", "");
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        return ByteBuffer.allocate(8 + bytes.length)
-                .putInt(8 + bytes.length)
-                .putInt(PROTOCOL)
-                .put(bytes)
-                .array();
-    }
-
-    private static byte[] message(char type, String text) {
-        byte[] bytes = (text + "\0").getBytes(StandardCharsets.UTF_8);
-        return ByteBuffer.allocate(5 + bytes.length)
-                .put((byte) type)
-                .putInt(4 + bytes.length)
-                .put(bytes)
-                .array();
     }
 }

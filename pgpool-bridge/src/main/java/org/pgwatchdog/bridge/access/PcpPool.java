@@ -134,6 +134,11 @@ public final class PcpPool implements PoolAccess {
     }
 
     @Override
+    public void endSessions(int backend) {
+        sessions.endSessions(backend);
+    }
+
+    @Override
     public void wakeWorker() {
         sessions.wakeWorker();
     }

@@ -1,24 +1,17 @@
 package org.pgwatchdog.bridge.access;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.Linker;
-import java.lang.foreign.MemorySegment;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import org.pgwatchdog.bridge.conf.Endpoint;
-import org.pgwatchdog.command.CFunction;
 import org.pgwatchdog.session.HostNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,12 +23,8 @@ import org.slf4j.LoggerFactory;
 public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset reset) {
     private static final Logger LOG = LoggerFactory.getLogger(PoolSessions.class);
 
-    private static final String SOCKET = "socket:[";
-
-    /// What pgpool calls its worker process (pool_worker_child.c).
-    private static final String WORKER = "worker process";
-
-    private static final int SIGUSR1 = 10;
+    /// Time for pgpool's worker process to ask the other backends, and to give back its lock.
+    private static final Duration WORKER_ROUND = Duration.ofMillis(100);
 
     /// How long to wait for a name server.
     private static final Duration RESOLVE_MAX = Duration.ofSeconds(1);
@@ -60,21 +49,22 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
     void stopWaiting(List<Integer> ids) {
         Set<Long> all = new TreeSet<>();
         Set<Long> ofWorker = new TreeSet<>();
-        for (ProcessHandle process : traces.processes()) {
-            Set<Long> sockets = socketsOf(process);
+        for (PoolProcess process : traces.processes()) {
+            Set<Long> sockets = process.sockets();
             all.addAll(sockets);
-            if (isWorker(process)) {
+            if (process.isWorker()) {
                 ofWorker.addAll(sockets);
             }
         }
         for (int id : ids) {
             if (isRemote(id) && !all.isEmpty()) {
-                stopWaiting(backends.get(id), all, ofWorker);
+                boolean _ = stopWaiting(backends.get(id), all, ofWorker);
             }
         }
     }
 
-    private void stopWaiting(Endpoint backend, Set<Long> all, Set<Long> ofWorker) {
+    /// @return whether there was anything to end
+    private boolean stopWaiting(Endpoint backend, Set<Long> all, Set<Long> ofWorker) {
         try {
             int count = 0;
             for (InetAddress address : HostNames.resolve(backend.host(), RESOLVE_MAX)) {
@@ -87,25 +77,56 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
                         backend,
                         count);
             }
+            return count > 0;
         } catch (IOException e) {
             LOG.debug("cannot reset pgpool's connections to {}", backend, e);
+            return false;
         }
     }
 
-    private static boolean isWorker(ProcessHandle process) {
-        return commandOf(process).startsWith("pgpool: " + WORKER);
+    private List<PoolProcess> workers() {
+        return traces.processes().stream().filter(PoolProcess::isWorker).toList();
     }
 
     /// Sends pgpool's worker process the signal with which pgpool itself has it restart.
     void wakeWorker() {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment errno = arena.allocate(Linker.Option.captureStateLayout());
-            CFunction kill = CFunction.named("kill");
-            for (ProcessHandle process : traces.processes()) {
-                if (isWorker(process)) {
-                    long _ = kill.call(errno, process.pid(), SIGUSR1, 0, 0, 0, 0);
-                }
+        workers().forEach(worker -> worker.signal(PoolProcess.SIGUSR1));
+    }
+
+    /// Ends the attempt of pgpool's worker process to connect to a backend that is about to be detached. It keeps a lock
+    /// meanwhile, for which pgpool would wait in steps of a second. Blocks for a moment.
+    void freeWorker(int id) {
+        Set<Long> sockets = new TreeSet<>();
+        workers().forEach(worker -> sockets.addAll(worker.sockets()));
+        if (isRemote(id)
+                && !sockets.isEmpty()
+                && stopWaiting(backends.get(id), sockets, Set.of())) {
+            LockSupport.parkNanos(WORKER_ROUND.toNanos());
+        }
+    }
+
+    /// Ends the sessions of clients that have a connection to this backend: by a reset of it, or where that is not possible, all
+    /// sessions by the signal with which pgpool ends them itself. Blocks for a moment.
+    void endSessions(int id) {
+        List<PoolProcess> children =
+                traces.processes().stream().filter(PoolProcess::hasClient).toList();
+        Set<Long> sockets = new TreeSet<>();
+        children.forEach(child -> sockets.addAll(child.sockets()));
+        int count = children.size();
+        try {
+            if (!isRemote(id)) {
+                throw new IOException("it is no TCP connection");
             }
+            count = reset(backends.get(id), sockets);
+        } catch (IOException e) {
+            LOG.debug("cannot reset pgpool's connections to backend {}", id, e);
+            children.forEach(child -> child.signal(PoolProcess.SIGQUIT));
+        }
+        if (count > 0) {
+            LOG.info(
+                    "pgpool had kept sessions at its former primary: backend={} ended={}",
+                    id,
+                    count);
         }
     }
 
@@ -118,9 +139,9 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
     /// @param byForce whether to end pgpool's worker process if it has such a connection that cannot be reset
     /// @return what was done, for operators; empty if there were none
     String end(List<Integer> ids, boolean byForce) {
-        List<ProcessHandle> processes = traces.processes();
+        List<PoolProcess> processes = traces.processes();
         Set<Long> sockets = new TreeSet<>();
-        processes.forEach(one -> sockets.addAll(socketsOf(one)));
+        processes.forEach(one -> sockets.addAll(one.sockets()));
         List<String> done = new ArrayList<>();
         for (int id : ids) {
             if (isRemote(id) && !sockets.isEmpty()) {
@@ -134,7 +155,7 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
     }
 
     /// @param mayEnd the processes of which the worker may be ended
-    private Optional<String> end(Endpoint backend, Set<Long> sockets, List<ProcessHandle> mayEnd) {
+    private Optional<String> end(Endpoint backend, Set<Long> sockets, List<PoolProcess> mayEnd) {
         try {
             int count = reset(backend, sockets);
             return count == 0 ? Optional.empty() : Optional.of("connections reset: " + count);
@@ -144,8 +165,8 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
         } catch (IOException e) {
             LOG.debug("cannot reset pgpool's connections to {}", backend, e);
             return mayEnd.stream()
-                    .filter(one -> commandOf(one).contains(WORKER) && hangsAt(backend, one))
-                    .filter(ProcessHandle::destroy)
+                    .filter(one -> one.isWorker() && hangsAt(backend, one))
+                    .filter(PoolProcess::terminate)
                     .findFirst()
                     .map(one ->
                             "the connection cannot be reset ("
@@ -166,43 +187,11 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
     }
 
     /// Whether a process has a connection to this backend, on a host that does not let it be reset.
-    private boolean hangsAt(Endpoint backend, ProcessHandle process) {
+    private boolean hangsAt(Endpoint backend, PoolProcess process) {
         try {
-            return reset(backend, socketsOf(process)) > 0;
+            return reset(backend, process.sockets()) > 0;
         } catch (IOException _) {
             return true;
-        }
-    }
-
-    private static String commandOf(ProcessHandle process) {
-        try {
-            return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"));
-        } catch (IOException _) {
-            return ""; // It has ended.
-        }
-    }
-
-    private static Set<Long> socketsOf(ProcessHandle process) {
-        Set<Long> sockets = new TreeSet<>();
-        try (DirectoryStream<Path> open =
-                Files.newDirectoryStream(Path.of("/proc/" + process.pid() + "/fd"))) {
-            for (Path descriptor : open) {
-                String target = targetOf(descriptor);
-                if (target.startsWith(SOCKET)) {
-                    sockets.add(Long.parseLong(target, SOCKET.length(), target.length() - 1, 10));
-                }
-            }
-        } catch (IOException | DirectoryIteratorException e) {
-            LOG.debug("cannot see the connections of process {}", process.pid(), e);
-        }
-        return sockets;
-    }
-
-    private static String targetOf(Path descriptor) {
-        try {
-            return Files.readSymbolicLink(descriptor).toString();
-        } catch (IOException _) {
-            return ""; // It was closed meanwhile.
         }
     }
 }

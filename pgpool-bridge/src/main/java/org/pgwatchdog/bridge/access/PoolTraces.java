@@ -129,10 +129,15 @@ public record PoolTraces(Path pidFile, Path statusFile) {
         }
     }
 
+    /// The main process of the running pgpool.
+    Optional<PoolProcess> main() {
+        return pid().flatMap(ProcessHandle::of).map(process -> new PoolProcess(process.pid()));
+    }
+
     /// The running pgpool and the processes that it has started; empty if it does not run.
-    List<ProcessHandle> processes() {
-        return pid().flatMap(ProcessHandle::of).stream()
-                .flatMap(main -> Stream.concat(Stream.of(main), main.children()))
+    List<PoolProcess> processes() {
+        return main().stream()
+                .flatMap(main -> Stream.concat(Stream.of(main), main.children().stream()))
                 .toList();
     }
 

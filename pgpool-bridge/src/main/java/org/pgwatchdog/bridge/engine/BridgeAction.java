@@ -48,6 +48,9 @@ public sealed interface BridgeAction {
     /// Have the pool's worker process end its sleep and restart, as pgpool itself does after each failover.
     record WakeWorker() implements BridgeAction {}
 
+    /// End the sessions that the local pool has kept at its former primary.
+    record EndSessions(int backend) implements BridgeAction {}
+
     /// Read the pool's backend status now instead of at the next poll.
     record Look() implements BridgeAction {}
 

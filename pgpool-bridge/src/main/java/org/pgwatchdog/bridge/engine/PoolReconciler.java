@@ -286,11 +286,8 @@ final class PoolReconciler {
         boolean searching = view != null && isSearching(view);
         stuck.tick(!ownSearchEnds.isNever(), view().filter(_ -> failedLooks == 0));
         boolean possible =
-                state.settings().canApply()
-                        && reachable
-                        && view != null
-                        && state.backends().statuses().isPresent();
-        if (!possible || change != null || searching) {
+                state.settings().canApply() && reachable && state.backends().statuses().isPresent();
+        if (view == null || !possible || change != null || searching) {
             promoteAt = MonotonicTime.NEVER;
             return;
         }
@@ -314,10 +311,8 @@ final class PoolReconciler {
                 state.settings().canApply()
                         && state.settings().streaming()
                         && reachable
-                        && change == null
-                        && view != null
-                        && view.hasStandbyFirst();
-        if (!possible) {
+                        && change == null;
+        if (!possible || view == null || !view.hasStandbyFirst()) {
             return;
         }
         int standby = view.firstAttached();
@@ -450,7 +445,7 @@ final class PoolReconciler {
     }
 
     /// Whether to promote the primary in the pool's status. That detaches all other backends, so it is right only if
-    /// the cluster has them detached.
+    /// the cluster has them detached, or if detaching the old primary would leave sessions alive ([StuckPool]).
     private boolean mustPromote(PoolView view, int primary) {
         boolean possible =
                 primary >= 0
@@ -459,6 +454,11 @@ final class PoolReconciler {
                         && view.primary() != primary
                         && state.backends().wantsAttached(primary)
                         && isDecided(primary);
+        if (view.hasStandbyFirst()
+                && view.isAttached(view.primary())
+                && state.backends().isDown(view.primary())) {
+            return possible;
+        }
         for (int id = 0; possible && id < view.backends().size(); id++) {
             boolean other = id != primary && view.isUsed(id);
             possible = !other || (!state.backends().wantsAttached(id) && isDecided(id));

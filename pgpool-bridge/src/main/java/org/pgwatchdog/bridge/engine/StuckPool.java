@@ -18,6 +18,10 @@ import org.pgwatchdog.core.model.MonotonicTime;
 /// A child that was connecting to a silent host goes on trying after the backend is detached, and its client waits (native
 /// `connect_with_timeout`). So such attempts are ended as soon as the pool has detached a backend, and the worker's
 /// connections with them: the lock also holds up the next attachment, during which the pool serves nobody.
+///
+/// A pool that detaches a primary behind a standby takes it for a standby, too, and ends only the sessions that read there (native
+/// `PRIMARY_NODE_ID`). The others would wait for a silent host, or send the COMMIT of a lost transaction to the new primary, which
+/// acknowledges it. So they are ended.
 final class StuckPool {
     private final EngineState state;
     private MonotonicTime due = MonotonicTime.NEVER;
@@ -38,6 +42,11 @@ final class StuckPool {
                         .toList();
         if (!detached.isEmpty()) {
             state.act(new BridgeAction.StopWaiting(detached));
+        }
+        if (detached.contains(before.primary())
+                && before.hasStandbyFirst()
+                && state.settings().streaming()) {
+            state.act(new BridgeAction.EndSessions(before.primary()));
         }
         if (detached.contains(now.primary()) && state.settings().streaming()) {
             nextWaking = state.now();

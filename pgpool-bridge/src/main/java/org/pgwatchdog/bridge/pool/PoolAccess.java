@@ -38,6 +38,9 @@ public interface PoolAccess {
     /// allows it. Sessions of clients stay.
     default void stopWaiting(List<Integer> backends) {}
 
+    /// Ends the sessions of clients that have a connection to this backend.
+    default void endSessions(int backend) {}
+
     /// Has the pool's worker process end its sleep and restart, where this process may signal it.
     default void wakeWorker() {}
 

@@ -93,7 +93,7 @@ public final class PoolBridge implements AutoCloseable {
         return enqueue(caller -> new BridgeEvent.Ordered(caller, request, who));
     }
 
-    /// Replaces the primary by this backend. New clients of the local pool wait meanwhile, if this node leads.
+    /// Replaces a fenced primary by this backend. The local pool keeps it attached until the new one is there.
     public CompletionStage<Answer> switchOver(int successor) {
         return enqueue(caller -> new BridgeEvent.SwitchoverWanted(caller, successor));
     }
@@ -175,6 +175,10 @@ public final class PoolBridge implements AutoCloseable {
                     Thread.ofVirtual()
                             .name("release-pool")
                             .start(() -> accesses.pool().stopWaiting(backends));
+            case BridgeAction.EndSessions(var backend) ->
+                    Thread.ofVirtual()
+                            .name("release-pool")
+                            .start(() -> accesses.pool().endSessions(backend));
             case BridgeAction.WakeWorker _ ->
                     Thread.ofVirtual().name("release-pool").start(accesses.pool()::wakeWorker);
             case BridgeAction.Look _ -> watch.lookNow();

@@ -64,6 +64,31 @@ class PoolSessionsTest {
         }
     }
 
+    /// As without `CAP_NET_ADMIN`.
+    @Test
+    void aSessionThatCannotBeResetIsEndedWithItsProcess() throws Exception {
+        try (ServerSocket backend = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            Process idle = connected("pgpool: wait for connection request", backend.getLocalPort());
+            Process busy = connected("pgpool: app db 10.0.0.1(40000) idle", backend.getLocalPort());
+            List<Endpoint> backends = List.of(new Endpoint("127.0.0.1", backend.getLocalPort()));
+            PoolSessions.Reset refused =
+                    (_, _) -> {
+                        throw new IOException("not permitted");
+                    };
+            try {
+                do {
+                    new PoolSessions(traces(idle), backends, refused).endSessions(0);
+                    new PoolSessions(traces(busy), backends, refused).endSessions(0);
+                } while (!busy.waitFor(50, TimeUnit.MILLISECONDS));
+                assertThat(busy.exitValue()).as("128 + SIGQUIT").isEqualTo(131);
+                assertThat(idle.isAlive()).isTrue();
+            } finally {
+                idle.destroyForcibly();
+                busy.destroyForcibly();
+            }
+        }
+    }
+
     private PoolTraces traces(Process pool) throws IOException {
         Path pidFile = directory.resolve("pgpool.pid");
         Files.writeString(pidFile, pool.pid() + "\n");
@@ -72,10 +97,13 @@ class PoolSessionsTest {
 
     /// A process of this name with a connection to this port.
     private static Process connected(String name, int port) throws IOException {
+        // Java's threads block SIGQUIT, and a process inherits that.
         return new ProcessBuilder(
+                        "env",
+                        "--default-signal=QUIT",
                         "bash",
                         "-c",
-                        "exec 3<>/dev/tcp/127.0.0.1/$1; exec -a \"$0\" sleep 60",
+                        "ulimit -c 0; exec 3<>/dev/tcp/127.0.0.1/$1; exec -a \"$0\" sleep 60",
                         name,
                         Integer.toString(port))
                 .start();

@@ -133,6 +133,7 @@ final class SimNode {
                     BridgeAction.ReleasePool _,
                     BridgeAction.StopWaiting _,
                     BridgeAction.WakeWorker _,
+                    BridgeAction.EndSessions _,
                     BridgeAction.Tell _ -> {}
         }
     }

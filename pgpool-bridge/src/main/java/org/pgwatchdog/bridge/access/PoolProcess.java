@@ -1,0 +1,119 @@
+package org.pgwatchdog.bridge.access;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.Linker;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.pgwatchdog.command.CFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One process of the local pgpool, as the kernel shows it.
+record PoolProcess(long pid) {
+    /// The values on x86 and ARM.
+    static final int SIGQUIT = 3;
+
+    static final int SIGUSR1 = 10;
+
+    static final int SIGCONT = 18;
+    static final int SIGSTOP = 19;
+
+    private static final Logger LOG = LoggerFactory.getLogger(PoolProcess.class);
+    private static final String SOCKET = "socket:[";
+    private static final String TITLE = "pgpool: ";
+    private static final String WORKER = TITLE + "worker process";
+
+    /// How the titles of those processes begin that serve no clients (native `set_ps_display`).
+    private static final List<String> HELPERS =
+            List.of(
+                    WORKER,
+                    TITLE + "PCP: ",
+                    TITLE + "health check process",
+                    TITLE + "PgpoolLogger",
+                    TITLE + "follow child");
+
+    /// The processes that it has started.
+    List<PoolProcess> children() {
+        return ProcessHandle.of(pid).stream()
+                .flatMap(ProcessHandle::children)
+                .map(child -> new PoolProcess(child.pid()))
+                .toList();
+    }
+
+    /// Whether it is the one that checks replication (`sr_check_period`).
+    boolean isWorker() {
+        return read("cmdline").startsWith(WORKER);
+    }
+
+    /// Whether it serves a client, or waits for one.
+    boolean servesClients() {
+        String title = read("cmdline");
+        return title.startsWith(TITLE) && HELPERS.stream().noneMatch(title::startsWith);
+    }
+
+    /// Whether it serves a client now.
+    boolean hasClient() {
+        return servesClients() && !read("cmdline").startsWith(TITLE + "wait for ");
+    }
+
+    /// The function of the kernel in which it waits; `0` if it runs, or if the kernel does not tell.
+    String waitsIn() {
+        return read("wchan");
+    }
+
+    /// Does nothing if it has ended, or belongs to another user.
+    void signal(int signal) {
+        try (Arena arena = Arena.ofConfined()) {
+            var errno = arena.allocate(Linker.Option.captureStateLayout());
+            long _ = CFunction.named("kill").call(errno, pid, signal, 0, 0, 0, 0);
+        }
+    }
+
+    /// Asks it to end.
+    ///
+    /// @return whether that was allowed
+    boolean terminate() {
+        return ProcessHandle.of(pid).filter(ProcessHandle::destroy).isPresent();
+    }
+
+    private String read(String file) {
+        try {
+            return Files.readString(
+                    Path.of("/proc/" + pid + "/" + file), StandardCharsets.ISO_8859_1);
+        } catch (IOException _) {
+            return ""; // It has ended.
+        }
+    }
+
+    /// The numbers of its sockets.
+    Set<Long> sockets() {
+        Set<Long> sockets = new TreeSet<>();
+        try (DirectoryStream<Path> open =
+                Files.newDirectoryStream(Path.of("/proc/" + pid + "/fd"))) {
+            for (Path descriptor : open) {
+                String target = targetOf(descriptor);
+                if (target.startsWith(SOCKET)) {
+                    sockets.add(Long.parseLong(target, SOCKET.length(), target.length() - 1, 10));
+                }
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            LOG.debug("cannot see the connections of process {}", pid, e);
+        }
+        return sockets;
+    }
+
+    private static String targetOf(Path descriptor) {
+        try {
+            return Files.readSymbolicLink(descriptor).toString();
+        } catch (IOException _) {
+            return ""; // It was closed meanwhile.
+        }
+    }
+}
