@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// The tidy test of the whole repository: the length of methods (CONTRIBUTING.md). It reads the sources of
+/// The tidy test of the whole repository: the length of methods and nullness (CONTRIBUTING.md). It reads the sources of
 /// all modules as text.
 final class HouseRulesTest {
     private static final int METHOD_LINES_MAX = 70;
@@ -27,6 +27,17 @@ final class HouseRulesTest {
             offenders.addAll(longMethods(file));
         }
         assertThat(offenders).isEmpty();
+    }
+
+    /// NullAway looks only at packages that ask for it.
+    @Test
+    void nullnessIsCheckedInEveryPackage() {
+        assertThat(sources())
+                .filteredOn(file ->
+                        file.toString().contains("/src/main/")
+                                && file.endsWith("package-info.java"))
+                .isNotEmpty()
+                .allMatch(file -> Checkout.read(file).contains("NullMarked"));
     }
 
     /// The test of the test: it sees the code at all.

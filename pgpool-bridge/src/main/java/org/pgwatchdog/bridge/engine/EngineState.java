@@ -132,8 +132,10 @@ final class EngineState {
     /// the backend grow.
     void falseAlarm(int id) {
         Alarm last = alarms.get(id);
-        boolean again = last != null && now.since(last.at).compareTo(EngineLimits.ALARM_MEMORY) < 0;
-        Duration pause = again ? last.pause.multipliedBy(2).plusSeconds(1) : Duration.ZERO;
+        Duration pause =
+                last != null && now.since(last.at).compareTo(EngineLimits.ALARM_MEMORY) < 0
+                        ? last.pause.multipliedBy(2).plusSeconds(1)
+                        : Duration.ZERO;
         Duration longest = EngineLimits.ALARM_PAUSE_MAX;
         alarms.put(id, new Alarm(now, pause.compareTo(longest) < 0 ? pause : longest));
     }

@@ -104,11 +104,10 @@ final class FailoverTask {
     List<Integer> successors() {
         BackendStatuses after = result;
         boolean open =
-                after != null
-                        && request().kind() == FailoverKind.DEGENERATE
+                request().kind() == FailoverKind.DEGENERATE
                         && !request().has(FailoverRequest.CONFIRMED)
                         && losesPrimary();
-        return open ? ClusterBackends.attached(after) : List.of();
+        return after != null && open ? ClusterBackends.attached(after) : List.of();
     }
 
     /// Whether the backends are asked for their roles only once. That is enough after an attachment, which may have
