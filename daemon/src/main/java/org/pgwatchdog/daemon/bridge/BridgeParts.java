@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.pgwatchdog.bridge.access.ClientHold;
 import org.pgwatchdog.bridge.access.NoPool;
 import org.pgwatchdog.bridge.access.PcpPool;
 import org.pgwatchdog.bridge.access.PoolEntrance;
@@ -113,10 +114,20 @@ final class BridgeParts {
                         BridgeLimits.CHANGE_MAX));
     }
 
-    PoolAccess pool() {
-        PoolTraces traces =
-                new PoolTraces(
-                        all.local().pidFile(), all.local().workDirectory().resolve(STATUS_FILE));
+    private PoolTraces traces() {
+        return new PoolTraces(
+                all.local().pidFile(), all.local().workDirectory().resolve(STATUS_FILE));
+    }
+
+    /// Only with `primary_fencing`: its operator has chosen that this daemon suspends processes.
+    ClientHold clientHold() {
+        return bridge.primaryFencing() && reachesPool()
+                ? ClientHold.of(traces())
+                : ClientHold.none();
+    }
+
+    PoolAccess pool(ClientHold hold) {
+        PoolTraces traces = traces();
         boolean streaming = bridge.clusteringMode() == ClusteringMode.STREAMING_REPLICATION;
         var sessions =
                 new PoolSessions(
@@ -125,8 +136,8 @@ final class BridgeParts {
                                 .map(one -> new Endpoint(one.host(), one.port()))
                                 .toList(),
                         new KernelReset());
-        return pcp().<PoolAccess>map(
-                        client -> new PcpPool(client, traces, sessions, entrance(), streaming))
+        return pcp().<PoolAccess>map(client ->
+                        new PcpPool(client, traces, sessions, entrance(), streaming).holding(hold))
                 .orElseGet(NoPool::new);
     }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.pgwatchdog.bridge.access.ClientHold;
 import org.pgwatchdog.bridge.access.PcpPool;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.engine.BridgeEvent;
@@ -40,8 +41,12 @@ import org.pgwatchdog.wire.pcp.PcpNode;
 /// The local pgpool of a node with an active bridge. It passes the core's effects to the bridge. The methods of
 /// [LocalPool] are called on the core's thread and never block.
 public final class BridgedPool implements LocalPool, AutoCloseable {
+    /// How long clients wait for the successor of a dead primary, instead of being refused.
+    private static final Duration FAILOVER_HOLD = Duration.ofSeconds(2);
+
     private final BackendLedger ledger = new BackendLedger(InstantSource.system());
     private final PoolAccess pool;
+    private final ClientHold clients;
     private final PoolBridge bridge;
     private final DatabaseDriver databases;
     private final PoolOrders orders;
@@ -79,7 +84,8 @@ public final class BridgedPool implements LocalPool, AutoCloseable {
     public BridgedPool(
             WatchdogSettings settings, DatabaseDriver.Secrets secrets, Node node, ClientGate gate) {
         BridgeParts parts = new BridgeParts(settings, secrets);
-        this.pool = parts.pool();
+        this.clients = parts.clientHold();
+        this.pool = parts.pool(clients);
         this.gate = gate;
         this.looks = parts.reachesPool();
         this.databases =
@@ -100,7 +106,8 @@ public final class BridgedPool implements LocalPool, AutoCloseable {
                                         secrets.keyFile(),
                                         new ManagedReplication.Node(
                                                 node.snapshot(), node.peers(), node.notices()),
-                                        bridge))
+                                        bridge,
+                                        clients))
                         : Optional.empty();
         this.orders = new PoolOrders(parts.pcp(), node.notices(), node.orders());
         this.pcpServer =
@@ -150,6 +157,7 @@ public final class BridgedPool implements LocalPool, AutoCloseable {
 
     /// Starts to monitor pgpool and the backends; returns at once.
     public void start() {
+        clients.start();
         bridge.start(looks);
         replication.ifPresent(managed -> {
             ledger.onChange(managed::changed);
@@ -161,12 +169,23 @@ public final class BridgedPool implements LocalPool, AutoCloseable {
 
     /// Handles a report of the local pgpool's hook (`pgwatchdog notify`).
     public CompletionStage<PoolBridge.Answer> notice(PoolNotice notice) {
-        return bridge.notice(notice);
+        if (notice.kind() != HookCall.Kind.FAILOVER || !ledger.isPrimary(notice.node())) {
+            return bridge.notice(notice);
+        }
+        // Each client that comes meanwhile may cost pgpool a process, which it replaces only a
+        // second later.
+        clients.hold(FAILOVER_HOLD);
+        return bridge.notice(notice)
+                .whenComplete((_, _) ->
+                        Thread.ofVirtual().name("client-hold").start(clients::releaseAfterChange));
     }
 
     /// PostgreSQL of a backend does not run any more, though nobody has stopped it.
     public void serverDied(int backend, String reason) {
         bridge.offer(new BridgeEvent.ServerDied(backend, reason));
+        if (ledger.isPrimary(backend)) {
+            clients.hold(FAILOVER_HOLD);
+        }
         replication.ifPresent(ManagedReplication::changed);
     }
 
@@ -258,6 +277,7 @@ public final class BridgedPool implements LocalPool, AutoCloseable {
         pcpServer.ifPresent(PcpServer::close);
         databases.close();
         bridge.close();
+        clients.close();
         replication.ifPresent(ManagedReplication::close);
     }
 }

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.pgwatchdog.bridge.access.ClientHold;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.engine.PoolView;
@@ -103,7 +104,7 @@ public final class ClientGate implements AutoCloseable {
             BooleanSupplier stopped) {
         BridgeParts parts = new BridgeParts(settings, secrets);
         Optional<PcpClient> pcp = parts.pcp();
-        PoolAccess pool = parts.pool();
+        PoolAccess pool = parts.pool(ClientHold.none());
         return new ClientGate(
                 new Door(
                         settings.local().present(),

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.pgwatchdog.bridge.access.ClientHold;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.engine.HookCall;
 import org.pgwatchdog.bridge.pool.HookAccess;
@@ -37,9 +38,13 @@ public final class ManagedReplication implements AutoCloseable {
 
     /// @param keyFile `.pgpoolkey`, which decrypts `AES…` passwords
     public ManagedReplication(
-            WatchdogSettings settings, Optional<Path> keyFile, Node node, PoolBridge bridge) {
+            WatchdogSettings settings,
+            Optional<Path> keyFile,
+            Node node,
+            PoolBridge bridge,
+            ClientHold clients) {
         this.node = node;
-        this.cluster = new NodeCluster(settings, node, bridge);
+        this.cluster = new NodeCluster(settings, node, bridge, clients);
         this.replication =
                 new Replication(
                         ReplicationWiring.planOf(settings, keyFile),

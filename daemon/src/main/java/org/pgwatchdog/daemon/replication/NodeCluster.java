@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.pgwatchdog.bridge.access.ClientHold;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.pool.PoolBridge;
 import org.pgwatchdog.core.effect.NoticeLevel;
@@ -39,14 +40,23 @@ final class NodeCluster implements Cluster {
     /// How long it is believed which nodes are on a backend's host. A failover must not wait for a name server.
     private static final Duration HOSTS_AGE = Duration.ofMinutes(1);
 
+    /// How long clients wait for a switchover. If it takes longer they are refused, so that they can tell.
+    private static final Duration SWITCHOVER_HOLD = Duration.ofSeconds(5);
+
     private final WatchdogSettings settings;
     private final ManagedReplication.Node node;
     private final PoolBridge bridge;
+    private final ClientHold clients;
     private final Map<Integer, Beside> beside = new ConcurrentHashMap<>();
 
     private record Beside(Set<NodeId> nodes, long at) {}
 
-    NodeCluster(WatchdogSettings settings, ManagedReplication.Node node, PoolBridge bridge) {
+    NodeCluster(
+            WatchdogSettings settings,
+            ManagedReplication.Node node,
+            PoolBridge bridge,
+            ClientHold clients) {
+        this.clients = clients;
         this.settings = settings;
         this.node = node;
         this.bridge = bridge;
@@ -205,7 +215,10 @@ final class NodeCluster implements Cluster {
 
     @Override
     public Optional<String> switchOver(int successor) {
-        return refusal(bridge.switchOver(successor));
+        clients.hold(SWITCHOVER_HOLD);
+        Optional<String> refusal = refusal(bridge.switchOver(successor));
+        refusal.ifPresent(_ -> clients.release());
+        return refusal;
     }
 
     /// The bridge answers within its own limit.

@@ -29,6 +29,7 @@ public final class PcpPool implements PoolAccess {
     private final PoolSessions sessions;
     private final Optional<PoolEntrance> entrance;
     private final boolean statisticsNamePrimary;
+    private ClientHold hold = ClientHold.none();
     private volatile PcpNode.Layout layout = PcpNode.Layout.V4_3;
     private volatile String seen = "";
     private volatile boolean hadChanges;
@@ -58,6 +59,12 @@ public final class PcpPool implements PoolAccess {
         this.sessions = sessions;
         this.entrance = entrance;
         this.statisticsNamePrimary = statisticsNamePrimary;
+    }
+
+    /// Has clients wait while the pool changes. Call it before the first use.
+    public PcpPool holding(ClientHold clients) {
+        hold = clients;
+        return this;
     }
 
     @Override
@@ -150,6 +157,13 @@ public final class PcpPool implements PoolAccess {
 
     @Override
     public Verdict change(PoolChange change) {
+        if (change instanceof PoolChange.Detach(int id)) {
+            sessions.freeWorker(id);
+        }
+        return hold.during(() -> request(change));
+    }
+
+    private Verdict request(PoolChange change) {
         PcpOutcome<PcpAccepted> outcome =
                 switch (change) {
                     case PoolChange.Detach(int id) -> client.detach(id, false);

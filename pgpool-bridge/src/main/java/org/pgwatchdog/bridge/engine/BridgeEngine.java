@@ -30,7 +30,7 @@ public final class BridgeEngine {
     private final PrimaryWatch primary;
     private final DetachedPrimary detachedPrimary;
     private final StandbyWatch standbys;
-    private final PlannedSwitchover switchover;
+
     private final WaitingStandbys waiting;
     private final Map<Integer, MonotonicTime> autoFailbacks = new TreeMap<>();
     private MonotonicTime seedBy = MonotonicTime.NEVER;
@@ -48,7 +48,7 @@ public final class BridgeEngine {
         second = new SecondPrimary(state);
         execution = new Execution(state, follow, second, checks);
         quarantine = new QuarantineWatch(state);
-        switchover = new PlannedSwitchover(state, sources, desiredChanges);
+
         primary = new PrimaryWatch(state, execution, second);
         detachedPrimary =
                 new DetachedPrimary(
@@ -90,7 +90,9 @@ public final class BridgeEngine {
         if (!reconciler.servesReplaced()) {
             execution.commands().released();
         }
-        switchover.tick(reconciler.servesReplaced(), execution.isIdle());
+        if (execution.isIdle() && !desiredChanges.concernAll()) {
+            execution.commands().planned(false);
+        }
         callers.tick();
         if (!quarantined.equals(state.backends().quarantined())) {
             state.report();
@@ -117,7 +119,6 @@ public final class BridgeEngine {
                 .earlierOf(standbys.deadline())
                 .earlierOf(waiting.deadline())
                 .earlierOf(checks.deadline())
-                .earlierOf(switchover.deadline())
                 .earlierOf(seedBy);
     }
 
@@ -181,7 +182,10 @@ public final class BridgeEngine {
             }
             case BridgeEvent.Ordered(var caller, var request, var who) ->
                     sources.ordered(caller, request, who);
-            case BridgeEvent.SwitchoverWanted order -> switchover.wanted(order);
+            case BridgeEvent.SwitchoverWanted(var caller, var successor) -> {
+                execution.commands().planned(true);
+                sources.switchoverOrdered(caller, successor);
+            }
             case BridgeEvent.Tick _ -> {}
         }
     }

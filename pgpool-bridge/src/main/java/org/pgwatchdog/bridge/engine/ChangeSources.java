@@ -372,6 +372,11 @@ final class ChangeSources {
         }
     }
 
+    /// Handles an operator's request for another primary.
+    void switchoverOrdered(long caller, int successor) {
+        ordered(caller, detachment(successor, SWITCHOVER | FailoverRequest.PROMOTE), "an operator");
+    }
+
     /// Whether the cluster must decide on the request; then the caller waits. Otherwise the caller is answered here.
     private boolean mustDecide(long caller, FailoverRequest request, String already) {
         Optional<String> hindrance = state.hindrance(request);

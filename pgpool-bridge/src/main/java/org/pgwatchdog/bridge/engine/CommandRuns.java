@@ -13,6 +13,7 @@ final class CommandRuns {
     private final EngineState state;
     private final Consumer<FailoverTask> done;
     private @Nullable FailoverTask task;
+    private boolean planned;
 
     /// @param done is told when the command has run for all backends, whether or not it succeeded
     CommandRuns(EngineState state, Consumer<FailoverTask> done) {
@@ -20,12 +21,21 @@ final class CommandRuns {
         this.done = done;
     }
 
+    /// Whether the next switchover is one that ends the old primary by itself. The pool need not let go of it first then, and would
+    /// search for the new one in steps of a second.
+    void planned(boolean now) {
+        planned = now;
+    }
+
     /// Runs the command for these backends, one after the other.
     void begin(FailoverTask current, List<Integer> nodes) {
         task = current;
         current.nextSurvey = MonotonicTime.NEVER;
         current.commands.addAll(nodes);
-        if (current.replacesLivingPrimary() && state.settings().streaming() && !current.quiet) {
+        if (current.replacesLivingPrimary()
+                && state.settings().streaming()
+                && !current.quiet
+                && !planned) {
             current.step = FailoverTask.Step.RELEASING;
             // A survey may still be under way.
             current.token = state.freshToken();

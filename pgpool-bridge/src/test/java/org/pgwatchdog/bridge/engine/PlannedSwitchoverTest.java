@@ -15,42 +15,29 @@ class PlannedSwitchoverTest {
         run.seen("aaa", 0);
     }
 
+    /// A pool without its primary would search for the new one in steps of a second.
     @Test
-    void clusterIsAskedOnlyWhenThePoolHasLetGoOfThePrimary() {
+    void poolKeepsThePrimaryUntilTheNewOneIsThere() {
         run.send(new BridgeEvent.SwitchoverWanted(1, 2));
-        assertThat(run.changes()).containsExactly(new PoolChange.Detach(0));
-        assertThat(run.wanted()).isEmpty();
-
-        run.poolAnswers(true);
-        run.seen("daa", 0);
-
         assertThat(run.wanted())
                 .singleElement()
                 .extracting(FailoverRequest::inWords)
                 .isEqualTo("switch over to backend 2");
+
+        run.run(EngineRun.switchover(2));
+
+        assertThat(run.hooks()).singleElement().extracting(HookCall::newMain).isEqualTo(2);
+        assertThat(run.changes()).isEmpty();
     }
 
     @Test
-    void poolThatDoesNotAnswerDelaysItOnlyForAMoment() {
-        run.send(new BridgeEvent.SwitchoverWanted(1, 2));
-
-        run.pass(EngineLimits.RELEASE_MAX);
-
-        assertThat(run.wanted()).hasSize(1);
-    }
-
-    @Test
-    void poolGetsItsPrimaryBackIfTheSuccessorFailsMeanwhile() {
-        run.send(new BridgeEvent.SwitchoverWanted(1, 2));
-        run.poolAnswers(true);
-        run.bookHeard("uud", 0);
-        run.seen("daa", 0);
+    void afterARefusedOneThePoolLetsGoOfALivingPrimaryFirst() {
+        run.send(new BridgeEvent.SwitchoverWanted(1, 7));
         assertThat(run.last(BridgeAction.Answer.class).done()).isFalse();
-        run.poolAnswers(true);
-        run.forget();
 
-        run.seen("dad", 0);
+        run.run(EngineRun.switchover(2));
 
-        assertThat(run.changes()).containsExactly(new PoolChange.Attach(0));
+        assertThat(run.changes()).containsExactly(new PoolChange.Detach(0));
+        assertThat(run.hooks()).isEmpty();
     }
 }
