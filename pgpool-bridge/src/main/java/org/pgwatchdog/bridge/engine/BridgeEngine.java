@@ -72,27 +72,10 @@ public final class BridgeEngine {
         own.forgetOld(now);
         List<Integer> quarantined = state.backends().quarantined();
         accept(event);
-        checks.tick();
-        execution.tick();
-        seed();
-        follow.tick();
-        primary.tick();
-        detachedPrimary.tick();
-        standbys.tick();
-        waiting.tick();
-        desiredChanges.compareWithCluster();
-        second.tick();
-        desiredChanges.tick();
-        reconciler.tick();
-        sources.refresh();
-        quarantine.tick();
-        reconciler.reconcile();
-        if (!reconciler.servesReplaced()) {
-            execution.commands().released();
-        }
-        if (execution.isIdle() && !desiredChanges.concernAll()) {
-            execution.commands().planned(false);
-        }
+        // Each part reads what those before it have changed.
+        advanceClusterStatus();
+        advanceRequests();
+        advanceLocalPool();
         callers.tick();
         if (!quarantined.equals(state.backends().quarantined())) {
             state.report();
@@ -102,6 +85,39 @@ public final class BridgeEngine {
             }
         }
         return state.take();
+    }
+
+    /// First what changes the cluster's backend status: the failover under way, then the leader's watches, which wait for its end.
+    private void advanceClusterStatus() {
+        checks.tick();
+        execution.tick();
+        seed();
+        follow.tick();
+        primary.tick();
+        detachedPrimary.tick();
+        standbys.tick();
+        waiting.tick();
+    }
+
+    /// Then this node's requests: those that the status fulfils end, before any is repeated or begun.
+    private void advanceRequests() {
+        desiredChanges.compareWithCluster();
+        second.tick();
+        desiredChanges.tick();
+        reconciler.tick();
+        sources.refresh();
+        quarantine.tick();
+    }
+
+    /// Last the local pool, which keeps a backend as it is while a request about it is open.
+    private void advanceLocalPool() {
+        reconciler.reconcile();
+        if (!reconciler.servesReplaced()) {
+            execution.commands().released();
+        }
+        if (execution.isIdle() && !desiredChanges.concernAll()) {
+            execution.commands().planned(false);
+        }
     }
 
     /// The latest time for the next [BridgeEvent.Tick].
