@@ -459,7 +459,12 @@ public final class Daemon {
 
     private void sayThatAddressMayLinger(String reason) {
         addressMayLinger(true);
-        if (guards.service().isEmpty()) {
+        if (vip.local() && VipGuards.lackIp()) {
+            LOG.warn(
+                    "if this process is killed, its virtual IP stays until the lease ends, and another node"
+                            + " waits for that: {}",
+                    reason);
+        } else if (guards.service().isEmpty()) {
             LOG.warn(
                     "whatever kills this process may also kill the guard of its virtual IP: {}. The address then"
                             + " stays until its lease ends, and another node waits for that"

@@ -69,6 +69,9 @@ class KilledServiceIT {
     private static final String BY_SYSTEMCTL = "systemctl kill -s KILL pgwatchdog.service";
     private static final String BY_KERNEL = "echo 1 >/sys/fs/cgroup$group/cgroup.kill";
 
+    private static final String DOCTOR =
+            "/opt/pgwatchdog/bin/pgwatchdog doctor -f /etc/pgpool2/pgpool.conf -f /etc/pgpool2/pgwatchdog.conf";
+
     private final List<SystemdHost> machines = new ArrayList<>();
     private final List<AddressEvents> events = new ArrayList<>();
     private TestHosts hosts;
@@ -144,6 +147,41 @@ class KilledServiceIT {
         assertThat(went(leader, killed)).isPresent();
         assertThat(went(leader, killed).orElseThrow())
                 .isBeforeOrEqualTo(came(others, killed).orElseThrow());
+    }
+
+    /// All guards drop the address by that program.
+    @Test
+    void withoutTheProgramIpTheOperatorAndTheOtherNodeAreWarned() {
+        hosts = TestHosts.create(Layout.SWITCH, 2, 0);
+        boot(0, hosts.vip(), 6, BY_ADDRESS);
+        boot(1, hosts.vip(), 6, BY_ADDRESS);
+        machines.forEach(machine ->
+                machine.run("rm", "-f", "/sbin/ip", "/usr/sbin/ip", "/bin/ip", "/usr/bin/ip")
+                        .orThrow());
+
+        start(0);
+        start(1);
+
+        Await.until(
+                "a leader",
+                START,
+                () -> holder().isPresent() ? Optional.empty() : Optional.of(journal(0)));
+        int leader = holder().orElseThrow();
+        awaitGuard(leader);
+        assertThat(journal(leader)).contains("the guard needs the program ip (package iproute2)");
+        assertThat(
+                        machines.get(leader)
+                                .run(START, "sh", "-c", DOCTOR)
+                                .output()
+                                .replaceAll("\\s+", " "))
+                .containsPattern("guard warn\\w* cannot drop the address if the daemon is killed")
+                .contains("install iproute2");
+        assertThat(
+                        machines.get(1 - leader)
+                                .run("sh", "-c", "cat /var/lib/pgwatchdog/*.votes")
+                                .output())
+                .as("what the other node has promised")
+                .contains(" lingers");
     }
 
     private void boot(int id, String vip, int deadtime, String method) {
