@@ -23,6 +23,9 @@ record PrimaryFencing(Configuration conf, Host host, SetupRequest request, List<
     /// With two, the loss of one node would take the database of the other.
     private static final int NODES_MIN = 3;
 
+    /// The service's `StateDirectory=`. After the archive was unpacked it is not there before the first start.
+    private static final Path STATE_OF_SERVICE = Path.of("/var/lib/pgwatchdog");
+
     private static final int VERSION_MIN = 12;
     private static final int BACKENDS_MAX = 128;
 
@@ -121,6 +124,8 @@ record PrimaryFencing(Configuration conf, Host host, SetupRequest request, List<
         if (!settings.bridge().primaryFencing() || !host.startsServices()) {
             return changes;
         }
+        boolean isNamed = conf.text("state_dir").filter(text -> !text.isEmpty()).isPresent();
+        Path state = isNamed ? settings.control().stateDirectory() : STATE_OF_SERVICE;
         for (PrimaryFence.Server server : LocalServers.of(settings)) {
             Path data = server.dataDirectory();
             Optional<String> unit = PostgresUnit.of(request.root(), data);
@@ -131,8 +136,7 @@ record PrimaryFencing(Configuration conf, Host host, SetupRequest request, List<
                                 + ": see docs/safety.md for what has to run before it starts");
                 continue;
             }
-            FenceDropIn dropIn =
-                    new FenceDropIn(unit.get(), settings.control().stateDirectory(), data);
+            FenceDropIn dropIn = new FenceDropIn(unit.get(), state, data);
             changes.add(
                     new FileChange(
                             request.root().resolve(dropIn.file()),

@@ -169,7 +169,7 @@ class SetupCommandTest {
         assertThat(unit)
                 .content()
                 .contains("\nExecStartPre=/bin/sh -c ", "primary-fence.sh start ")
-                .contains(" /var/lib/postgresql/15/main'\n");
+                .contains(" start /var/lib/pgwatchdog /var/lib/postgresql/15/main'\n");
         assertThat(out.toString()).contains("primary_fencing = on", "ExecStartPre=");
         assertThat(Files.readAllLines(pool))
                 .filteredOn(line -> line.endsWith(" &'"))
