@@ -17,6 +17,11 @@ public record FenceDropIn(String unit, Path state, Path data) {
 
     /// The file below the root directory of the host.
     public String file() {
+        return fileOf(unit);
+    }
+
+    /// The same for a unit.
+    public static String fileOf(String unit) {
         return "etc/systemd/system/" + unit + ".d/pgwatchdog.conf";
     }
 

@@ -102,6 +102,12 @@ record FencingCheck(WatchdogSettings settings) {
         if (shown.filter(text -> text.printed().contains(FenceDropIn.SCRIPT)).isPresent()) {
             return Optional.empty();
         }
+        // On a host without D-Bus systemd answers only root, and the file has to do.
+        if (shown.filter(text -> text instanceof CommandOutcome.Exited && !text.succeeded())
+                        .isPresent()
+                && Files.exists(ROOT.resolve(FenceDropIn.fileOf(unit.orElseThrow())))) {
+            return Optional.empty();
+        }
         if (shown.filter(CommandOutcome.TimedOut.class::isInstance).isPresent()) {
             return Optional.of(
                     warn(
