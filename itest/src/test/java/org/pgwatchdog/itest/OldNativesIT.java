@@ -94,6 +94,31 @@ class OldNativesIT extends OwnClusterScenario {
         cluster.awaitClients();
     }
 
+    /// It pings the address when it has resigned, and takes an answer for a sign that it still has it.
+    @Test
+    void aNativeThatWasToldToResignRaisesTheAddressLater() {
+        label = "old-resigned";
+        ClusterPlan plan = ClusterPlan.of(Mix.NJJ, NodeKind.NATIVE).asLegacy();
+        RunningCluster cluster = slot.healthy(plan, NodeKind.NATIVE);
+        ClusterNode old = cluster.leader();
+        cluster.hosts().pullCable(old.id());
+        cluster.awaitOneClusterBut(
+                Set.of(old.id()), cluster.nodesBut(old), plan.timings().takeover());
+        cluster.hosts().plugCable(old.id());
+        ClusterNode successor = cluster.awaitOneCluster(plan.timings().recovery());
+        assertThat(successor).isNotEqualTo(old);
+        cluster.awaitClients();
+
+        cluster.nodesBut(old).stream()
+                .filter(node -> node != successor)
+                .forEach(ClusterNode::stopGracefully);
+        successor.stopGracefully();
+
+        cluster.awaitOneCluster(List.of(old), plan.timings().recovery());
+        cluster.awaitClients();
+        assertThat(old.holdsVip()).isTrue();
+    }
+
     /// It would end if it found the virtual IP raised before it was told who is active.
     @Test
     void aNativeThatBeginsRightAfterOursLivesOn() {
