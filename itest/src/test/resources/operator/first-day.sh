@@ -34,7 +34,8 @@ put() {
 pool() {
     put listen_addresses '*'
     put port 9999
-    put delegate_ip "$vip"
+    # Up to 4.3 its name ends in capitals.
+    put "$(grep -o -m 1 -E '^#?delegate_(ip|IP)' "$conf" | tr -d '#')" "$vip"
     put sr_check_user postgres
     put sr_check_period 5
     put health_check_user postgres
@@ -71,10 +72,8 @@ pool() {
         fi
     done
     if grep -q '^wd_hostname' "$conf"; then
-        sed -i "s|^delegate_IP.*||" "$conf"
         put wd_hostname "${addresses[number]}"
         put master_slave_mode on
-        sed -i 's|^delegate_ip|delegate_IP|' "$conf"
     else
         echo "$number" >/etc/pgpool2/pgpool_node_id
     fi

@@ -32,7 +32,7 @@ class DebianReleasesIT {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"BULLSEYE", "TRIXIE"})
     void installedByTheManualTheClusterSurvivesItsDatabases(DebianRelease release)
             throws Exception {
         try (var hosts = OperatorHosts.boot(release)) {

@@ -7,13 +7,18 @@ import java.time.Duration;
 import java.util.List;
 import org.pgwatchdog.itest.net.Command;
 
-/// Another release of Debian than this machine's, with its own Pgpool-II and PostgreSQL, as the files of [SystemdHost]s. Also
+/// A release of Debian, newly installed, with its own Pgpool-II and PostgreSQL, as the files of [SystemdHost]s. Also
 /// the package of pgwatchdog for them.
 public enum DebianRelease {
     /// Pgpool-II 4.1.4.
     BULLSEYE("postgresql-13-pgpool2"),
+    /// Pgpool-II 4.3.5 as on this machine, but with nothing else that this machine has; and podman.
+    BOOKWORM("podman,crun"),
     /// Pgpool-II 4.6.1, and Patroni.
     TRIXIE("postgresql-17-pgpool2,patroni,etcd-server");
+
+    /// Where the hosts find what [#build] has made.
+    public static final String PACKAGES = "/checkout/itest/target/debian/packages";
 
     private static final Duration INSTALLATION = Duration.ofMinutes(15);
     private static final Path BASE = Path.of("target", "debian");
@@ -27,13 +32,17 @@ public enum DebianRelease {
                         + more;
     }
 
-    /// Makes the package of pgwatchdog, which the scripts install.
+    /// Makes the Debian package of pgwatchdog, which the scripts install.
     public static void build() throws IOException {
-        String output = Files.createDirectories(BASE.resolve("packages")).toRealPath().toString();
-        Command.run(
-                        INSTALLATION,
-                        List.of("../packaging/build", "--fast", "--output", output, "deb"))
-                .orThrow();
+        build("deb");
+    }
+
+    /// Makes these packages of pgwatchdog. No others are in [#PACKAGES] afterwards.
+    public static void build(String... formats) throws IOException {
+        String output = BASE.resolve("packages").toAbsolutePath().toString();
+        Command.run(INSTALLATION, List.of("rm", "-rf", output)).orThrow();
+        List<String> build = List.of("../packaging/build", "--fast", "--output", output);
+        Command.run(INSTALLATION, Command.joined(build, List.of(formats))).orThrow();
     }
 
     /// The release in a directory, from the archive that this machine uses.

@@ -13,21 +13,27 @@ import org.pgwatchdog.itest.net.Layout;
 import org.pgwatchdog.itest.net.Netns;
 import org.pgwatchdog.itest.net.TestHosts;
 
-/// Three hosts of a [DebianRelease] on one switch, and what an operator types there: the scripts in `resources/operator`.
+/// Three hosts of a [DebianRelease] in one network, and what an operator types there: the scripts in `resources/operator`.
 public final class OperatorHosts implements AutoCloseable {
     public static final int COUNT = 3;
 
     private static final Duration STEP = Duration.ofMinutes(3);
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
-    private final TestHosts network = TestHosts.create(Layout.SWITCH, COUNT, 0);
+    private final TestHosts network;
     private final List<SystemdHost> machines = new ArrayList<>();
 
-    private OperatorHosts() {}
+    private OperatorHosts(Layout layout) {
+        network = TestHosts.create(layout, COUNT, 0);
+    }
 
     public static OperatorHosts boot(DebianRelease release) throws IOException {
+        return boot(release, Layout.SWITCH);
+    }
+
+    public static OperatorHosts boot(DebianRelease release, Layout layout) throws IOException {
         Path root = release.root();
-        var hosts = new OperatorHosts();
+        var hosts = new OperatorHosts(layout);
         try {
             for (Netns host : hosts.network.hosts()) {
                 hosts.machines.add(SystemdHost.boot(host, root));
@@ -37,6 +43,10 @@ public final class OperatorHosts implements AutoCloseable {
             hosts.close();
             throw e;
         }
+    }
+
+    public TestHosts network() {
+        return network;
     }
 
     public SystemdHost machine(int number) {
@@ -66,6 +76,13 @@ public final class OperatorHosts implements AutoCloseable {
                                 network.vip()));
         network.hosts().forEach(host -> words.add(host.address()));
         machine(number).run(STEP, words.toArray(String[]::new)).orThrow();
+    }
+
+    /// Types lines into a shell of root on one host, shows them with their answer, and returns that. All must succeed.
+    public String shell(int number, String lines) {
+        Command typed = machine(number).run(STEP, "bash", "-ec", "exec 2>&1\n" + lines);
+        System.out.printf("itest: host %d $ %s%n%s", number, lines.strip(), typed.output());
+        return typed.orThrow().output();
     }
 
     public void typeOnAll(String script, String... steps) {
