@@ -130,6 +130,11 @@ class BridgeTroubleIT extends DatabaseScenario {
         if (cluster.leader() instanceof JavaNode) {
             String said = leaderLog().substring(earlier).toLowerCase(Locale.ROOT);
             assertThat(said).contains("failover_command").contains("7");
+            for (ClusterNode ours : cluster.nodesOf(NodeKind.JAVA)) {
+                assertThat(((JavaNode) ours).command("status").output().replaceAll("\\s+", " "))
+                        .as("the status of %s", ours)
+                        .containsPattern("failover_command for backend " + standby + " .*7");
+            }
         }
     }
 

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInstance;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
+import org.pgwatchdog.itest.cluster.BridgeMode;
 import org.pgwatchdog.itest.cluster.ClusterNode;
 import org.pgwatchdog.itest.cluster.ClusterPlan;
 import org.pgwatchdog.itest.cluster.ClusterSlot;
@@ -187,10 +190,17 @@ class DatabaseScenario implements ClusterScenario {
         return command.output().strip();
     }
 
-    /// Host and port of a backend and how many values there are: those between them change by themselves.
-    private static List<String> backend(Command command) {
+    /// Host and port of a backend, how many values there are, and in relay mode the words for its status and role. The
+    /// others change by themselves.
+    private List<String> backend(Command command) {
         String[] values = answer(command).split(" ");
-        return List.of(values[0], values[1], values.length + " values");
+        String words =
+                Stream.of(values)
+                        .filter(_ -> variant.mode() == BridgeMode.RELAY)
+                        .filter(value -> value.matches("up|waiting|down|unknown|primary|standby"))
+                        .map(value -> value.equals("waiting") ? "up" : value)
+                        .collect(Collectors.joining(" "));
+        return List.of(values[0], values[1], values.length + " values", words);
     }
 
     /// A node that does not lead; in a mixed cluster one of the other kind than the leader.
