@@ -32,7 +32,7 @@ class FirstCommandsIT {
 
     /// Processor time of the first command: the build, a takeover and a failover. A newcomer with two cores is promised
     /// the takeover after about a minute; how long it takes here depends on what else this machine does.
-    private static final double FIRST_COMMAND_MAX_SECONDS = 150;
+    private static final double FIRST_COMMAND_MAX_SECONDS = 120;
 
     /// A client that waits longer than this has not seen what the demonstration is to show.
     private static final double OUTAGE_MAX_SECONDS = 10;
