@@ -13,6 +13,12 @@ final class FenceThread {
     /// The same while a process has not stopped yet.
     private static final long AGAIN = 1_000_000;
 
+    /// A thread that wakes so much later than the end of the permit was frozen.
+    private static final long FROZEN = 100_000_000;
+
+    /// How long it uses [#AGAIN] then. Whoever thaws processes one by one, by `SIGCONT`, undoes their suspension.
+    private static final long THAW = 500_000_000;
+
     /// Rounds of all that is needed at the end of a permit, so that Java has loaded and compiled it by then.
     private static final int REHEARSALS = 300;
 
@@ -44,17 +50,21 @@ final class FenceThread {
         processes.rehearse(REHEARSALS);
         processes.calls().runFirst();
         boolean permitted = true;
+        long thawed = 0;
         while (!closed) {
             long now = processes.calls().sinceBoot();
             long end = permit.end();
             boolean before = permitted;
             permitted = now < end;
+            if (before && !permitted && now - end > FROZEN) {
+                thawed = now + THAW;
+            }
             // Without a primary there is nothing to do until one shows up.
             long next = permitted ? end : Permit.ALWAYS;
             for (int index = 0; index < servers.size(); index++) {
                 FencedServer server = servers.get(index);
                 if (server.apply(permitted, processes)) {
-                    next = Math.min(next, now + (server.stands() ? REPEAT : AGAIN));
+                    next = Math.min(next, now + (server.stands() && now > thawed ? REPEAT : AGAIN));
                 }
             }
             if (before && !permitted) {
