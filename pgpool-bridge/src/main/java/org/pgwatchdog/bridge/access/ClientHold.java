@@ -1,10 +1,8 @@
 package org.pgwatchdog.bridge.access;
 
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -28,10 +26,10 @@ public final class ClientHold implements AutoCloseable {
     /// How long it may be busy otherwise, as with starting a process.
     private static final Duration BUSY_MAX = Duration.ofMillis(30);
 
-    private static final Duration LOOK = Duration.ofMillis(1);
+    private static final Duration LOOK = Duration.ofMillis(5);
 
     private final Optional<PoolTraces> traces;
-    private final Set<PoolProcess> held = new HashSet<>();
+    private List<PoolProcess> held = List.of();
 
     /// Counts the holds, so that the time limit of one does not end the next.
     private long holds;
@@ -54,7 +52,7 @@ public final class ClientHold implements AutoCloseable {
 
     /// Lets go of all that an earlier process held when it was killed.
     public synchronized void start() {
-        traces.flatMap(PoolTraces::main).ifPresent(main -> held.addAll(notHeld(main)));
+        held = children();
         release();
     }
 
@@ -65,7 +63,8 @@ public final class ClientHold implements AutoCloseable {
         if (closed || !held.isEmpty()) {
             return;
         }
-        traces.flatMap(PoolTraces::main).ifPresent(this::suspend);
+        held = children();
+        held.forEach(child -> child.signal(PoolProcess.SIGSTOP));
         long hold = ++holds;
         CompletableFuture.delayedExecutor(limit.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> release(hold));
@@ -80,7 +79,7 @@ public final class ClientHold implements AutoCloseable {
     /// Lets the clients go on.
     public synchronized void release() {
         held.forEach(child -> child.signal(PoolProcess.SIGCONT));
-        held.clear();
+        held = List.of();
     }
 
     /// Requests a change of the pool, and holds its clients until it is made. Blocks.
@@ -115,25 +114,12 @@ public final class ClientHold implements AutoCloseable {
 
     private void awaitChange() {
         traces.flatMap(PoolTraces::main)
-                .ifPresent(main ->
-                        await(CHANGE_MAX, () -> !keepsHolding(main) || waits(main, "nanosleep")));
+                .ifPresent(
+                        main -> await(CHANGE_MAX, () -> !isHolding() || waits(main, "nanosleep")));
     }
 
-    /// Pgpool starts its new children before the change is over. Each would take a waiting client, and end at once.
-    ///
-    /// @return false if the hold is over
-    private synchronized boolean keepsHolding(PoolProcess main) {
-        if (!held.isEmpty()) {
-            suspend(main);
-        }
+    private synchronized boolean isHolding() {
         return !held.isEmpty();
-    }
-
-    private void suspend(PoolProcess main) {
-        for (PoolProcess child : notHeld(main)) {
-            child.signal(PoolProcess.SIGSTOP);
-            held.add(child);
-        }
     }
 
     private static boolean waits(PoolProcess main, String... functions) {
@@ -151,9 +137,10 @@ public final class ClientHold implements AutoCloseable {
         return true;
     }
 
-    private List<PoolProcess> notHeld(PoolProcess main) {
-        return main.children().stream()
-                .filter(child -> !held.contains(child) && child.servesClients())
+    private List<PoolProcess> children() {
+        return traces.stream()
+                .flatMap(known -> known.processes().stream())
+                .filter(PoolProcess::servesClients)
                 .toList();
     }
 

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.pgwatchdog.command.CFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,14 +39,8 @@ record PoolProcess(long pid) {
                     TITLE + "PgpoolLogger",
                     TITLE + "follow child");
 
-    /// The processes that it has started. The kernel's list is much faster than a look at all processes, but not always there.
+    /// The processes that it has started.
     List<PoolProcess> children() {
-        String listed = read("task/" + pid + "/children").strip();
-        if (!listed.isEmpty()) {
-            return Stream.of(listed.split(" ", -1))
-                    .map(word -> new PoolProcess(Long.parseLong(word)))
-                    .toList();
-        }
         return ProcessHandle.of(pid).stream()
                 .flatMap(ProcessHandle::children)
                 .map(child -> new PoolProcess(child.pid()))
