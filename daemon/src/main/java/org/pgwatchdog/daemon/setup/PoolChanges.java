@@ -22,6 +22,8 @@ final class PoolChanges {
     private static final String SEARCH = "search_primary_node_timeout";
     private static final String ON_SHUTDOWN = "failover_on_backend_shutdown";
 
+    private static final String IN_TURNS = "serialize_accept";
+    private static final String LIFE = "child_life_time";
     private static final String LISTEN = "listen_addresses";
 
     private final Configuration conf;
@@ -47,6 +49,14 @@ final class PoolChanges {
                     .orElse(OldRelease.isOld(conf.original()))) {
                 edit.set(ON_SHUTDOWN, "off");
             }
+        }
+        if (settings.replication().managed()
+                && value(IN_TURNS).isEmpty()
+                && value(LIFE).isEmpty()) {
+            // Otherwise a pgpool up to 4.4 closes the connections that have waited for a new
+            // primary.
+            edit.set(IN_TURNS, "on");
+            edit.set(LIFE, "0");
         }
         if (mode != BridgeSettings.Mode.OFF && !isShort(value(SEARCH))) {
             // If only this pgpool loses contact to the primary, it serves no clients for this time.

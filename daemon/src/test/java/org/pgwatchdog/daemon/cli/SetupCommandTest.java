@@ -459,6 +459,25 @@ class SetupCommandTest {
         assertThat(out.toString()).doesNotContain("written", "stays");
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', true", "child_life_time = 60, false"})
+    void managedReplicationHasChildrenAcceptInTurnsUnlessTheOperatorChose(
+            String line, boolean written) throws IOException {
+        write("etc/pgwatchdog/pgwatchdog.conf", "manage_replication = on\n");
+        Files.writeString(
+                pool, WATCHDOG + "backend_hostname0 = 'db'\nbackend_port0 = 5432\n" + line + "\n");
+
+        assertThat(execute("--edit-pgpool")).as("%s", err).isZero();
+
+        assertThat(
+                        Files.readString(pool)
+                                .lines()
+                                .filter(
+                                        List.of("serialize_accept = on", "child_life_time = 0")
+                                                ::contains))
+                .hasSize(written ? 2 : 0);
+    }
+
     /// Whatever the modes were meanwhile, the packages name the file from before pgwatchdog.
     @Test
     void removalSaysHowToGoBack() throws Exception {
