@@ -26,6 +26,7 @@ record PoolProcess(long pid) {
     static final int SIGSTOP = 19;
 
     private static final Logger LOG = LoggerFactory.getLogger(PoolProcess.class);
+    private static final CFunction KILL = CFunction.named("kill");
     private static final String SOCKET = "socket:[";
     private static final String TITLE = "pgpool: ";
     private static final String WORKER = TITLE + "worker process";
@@ -54,13 +55,17 @@ record PoolProcess(long pid) {
 
     /// Whether it serves a client, or waits for one.
     boolean servesClients() {
-        String title = read("cmdline");
+        return servesClients(read("cmdline"));
+    }
+
+    private static boolean servesClients(String title) {
         return title.startsWith(TITLE) && HELPERS.stream().noneMatch(title::startsWith);
     }
 
     /// Whether it serves a client now.
     boolean hasClient() {
-        return servesClients() && !read("cmdline").startsWith(TITLE + "wait for ");
+        String title = read("cmdline");
+        return servesClients(title) && !title.startsWith(TITLE + "wait for ");
     }
 
     /// The function of the kernel in which it waits; `0` if it runs, or if the kernel does not tell.
@@ -72,7 +77,7 @@ record PoolProcess(long pid) {
     void signal(int signal) {
         try (Arena arena = Arena.ofConfined()) {
             var errno = arena.allocate(Linker.Option.captureStateLayout());
-            long _ = CFunction.named("kill").call(errno, pid, signal, 0, 0, 0, 0);
+            long _ = KILL.call(errno, pid, signal, 0, 0, 0, 0);
         }
     }
 

@@ -96,11 +96,8 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
     /// Ends the attempt of pgpool's worker process to connect to a backend that is about to be detached. It keeps a lock
     /// meanwhile, for which pgpool would wait in steps of a second. Blocks for a moment.
     void freeWorker(int id) {
-        Set<Long> sockets = new TreeSet<>();
-        workers().forEach(worker -> sockets.addAll(worker.sockets()));
-        if (isRemote(id)
-                && !sockets.isEmpty()
-                && stopWaiting(backends.get(id), sockets, Set.of())) {
+        Set<Long> sockets = isRemote(id) ? socketsOf(workers()) : Set.of();
+        if (!sockets.isEmpty() && stopWaiting(backends.get(id), sockets, Set.of())) {
             LockSupport.parkNanos(WORKER_ROUND.toNanos());
         }
     }
@@ -110,24 +107,33 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
     void endSessions(int id) {
         List<PoolProcess> children =
                 traces.processes().stream().filter(PoolProcess::hasClient).toList();
-        Set<Long> sockets = new TreeSet<>();
-        children.forEach(child -> sockets.addAll(child.sockets()));
-        int count = children.size();
-        try {
-            if (!isRemote(id)) {
-                throw new IOException("it is no TCP connection");
-            }
-            count = reset(backends.get(id), sockets);
-        } catch (IOException e) {
-            LOG.debug("cannot reset pgpool's connections to backend {}", id, e);
-            children.forEach(child -> child.signal(PoolProcess.SIGQUIT));
-        }
+        int count = isRemote(id) ? resetOrQuit(backends.get(id), children) : quit(children);
         if (count > 0) {
             LOG.info(
                     "pgpool had kept sessions at its former primary: backend={} ended={}",
                     id,
                     count);
         }
+    }
+
+    private int resetOrQuit(Endpoint backend, List<PoolProcess> children) {
+        try {
+            return reset(backend, socketsOf(children));
+        } catch (IOException e) {
+            LOG.debug("cannot reset pgpool's connections to {}", backend, e);
+            return quit(children);
+        }
+    }
+
+    private static int quit(List<PoolProcess> children) {
+        children.forEach(child -> child.signal(PoolProcess.SIGQUIT));
+        return children.size();
+    }
+
+    private static Set<Long> socketsOf(List<PoolProcess> processes) {
+        Set<Long> sockets = new TreeSet<>();
+        processes.forEach(one -> sockets.addAll(one.sockets()));
+        return sockets;
     }
 
     private boolean isRemote(int id) {
@@ -140,8 +146,7 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
     /// @return what was done, for operators; empty if there were none
     String end(List<Integer> ids, boolean byForce) {
         List<PoolProcess> processes = traces.processes();
-        Set<Long> sockets = new TreeSet<>();
-        processes.forEach(one -> sockets.addAll(one.sockets()));
+        Set<Long> sockets = socketsOf(processes);
         List<String> done = new ArrayList<>();
         for (int id : ids) {
             if (isRemote(id) && !sockets.isEmpty()) {

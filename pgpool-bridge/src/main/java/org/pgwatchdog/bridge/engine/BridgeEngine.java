@@ -30,7 +30,6 @@ public final class BridgeEngine {
     private final PrimaryWatch primary;
     private final DetachedPrimary detachedPrimary;
     private final StandbyWatch standbys;
-
     private final WaitingStandbys waiting;
     private final Map<Integer, MonotonicTime> autoFailbacks = new TreeMap<>();
     private MonotonicTime seedBy = MonotonicTime.NEVER;
@@ -48,7 +47,6 @@ public final class BridgeEngine {
         second = new SecondPrimary(state);
         execution = new Execution(state, follow, second, checks);
         quarantine = new QuarantineWatch(state);
-
         primary = new PrimaryWatch(state, execution, second);
         detachedPrimary =
                 new DetachedPrimary(
