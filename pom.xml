@@ -23,6 +23,7 @@
     <module>pgpool-bridge</module>
     <module>simulator</module>
     <module>daemon</module>
+    <module>tools</module>
     <module>bench</module>
     <module>itest</module>
   </modules>
@@ -102,6 +103,8 @@
       <dependency><groupId>org.pgwatchdog</groupId><artifactId>pgpool-bridge</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.pgwatchdog</groupId><artifactId>simulator</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.pgwatchdog</groupId><artifactId>daemon</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.pgwatchdog</groupId><artifactId>daemon</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>org.pgwatchdog</groupId><artifactId>tools</artifactId><version>${project.version}</version></dependency>
       <dependency>
         <groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version>
         <type>pom</type><scope>import</scope>

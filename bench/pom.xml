@@ -18,7 +18,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>org.pgwatchdog</groupId><artifactId>daemon</artifactId></dependency>
+    <dependency><groupId>org.pgwatchdog</groupId><artifactId>tools</artifactId></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
     <!-- For bench/run failover and aws, which run programs of itest's. -->
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>aws-standin</artifactId><scope>runtime</scope></dependency>

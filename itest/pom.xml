@@ -23,7 +23,7 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>org.pgwatchdog</groupId><artifactId>daemon</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.pgwatchdog</groupId><artifactId>tools</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>aws-standin</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><scope>test</scope></dependency>
   </dependencies>

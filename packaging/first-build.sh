@@ -45,7 +45,7 @@ run_maven() (
         esac
     fi
     cd "$home" && MAVEN_OPTS="$options" JAVA_HOME="$jdk" PATH="$jdk/bin:$PATH" \
-        mvn -B -Dstyle.color=never -T 2 -Pprogram -pl daemon -am "$@" package
+        mvn -B -Dstyle.color=never -T 2 -Pprogram -pl tools -am "$@" package
 )
 
 # Says every few seconds what Maven is at, until it is killed or this script is gone.

@@ -3,10 +3,9 @@ package org.pgwatchdog.daemon;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
-import org.pgwatchdog.daemon.cli.Commands;
 
 /// The program's entry point. `run` and `notify` avoid the command line library, because their start-up time delays a
-/// failover. All other commands are in [Commands].
+/// failover. All other commands are those of the [Tools].
 public final class Main {
     /// How many virtual threads may run at once; by default as many as the host has cores. A virtual thread keeps its
     /// place while it waits for another one to initialize a class. Where two cores are all there is, some that start at
@@ -31,7 +30,7 @@ public final class Main {
                 switch (command) {
                     case "run" -> RunCommand.execute(words.subList(1, words.size()));
                     case "notify" -> NotifyCommand.execute(words.subList(1, words.size()));
-                    default -> Commands.execute(words.toArray(String[]::new));
+                    default -> Tools.load().execute(words.toArray(String[]::new));
                 };
         System.exit(exitCode);
     }

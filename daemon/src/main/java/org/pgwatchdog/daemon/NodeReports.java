@@ -17,7 +17,6 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
-import org.pgwatchdog.daemon.doctor.Examination;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.Suspects;
 import org.pgwatchdog.daemon.replication.ReplicationStatus;
@@ -105,7 +104,7 @@ final class NodeReports {
 
     /// Runs `pgwatchdog doctor` for this node; blocks.
     ControlAnswer examine(ControlRequest.Doctor request) {
-        return Examination.answer(options, request);
+        return Tools.load().examine(options, request);
     }
 
     /// Writes the flight recorder to a new file.

@@ -15,7 +15,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +24,6 @@ import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
-import org.pgwatchdog.daemon.doctor.Examination;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 
 /// Whole nodes in this process, on loopback, with scripts for a virtual IP.
@@ -153,18 +151,6 @@ class DaemonTest {
         assertThat(answer.done()).isTrue();
         Path file = Path.of(answer.text().substring(answer.text().indexOf('/')));
         assertThat(Files.readAllLines(file).getFirst()).contains("pgwatchdog-flight/2");
-    }
-
-    @Test
-    void doctorsChecksAreMadeInsideForTheFilesThatTheDaemonReads() throws Exception {
-        started(0);
-        List<String> own = Examination.absolute(List.of(config(0)));
-        ControlAnswer answer = ask(0, new ControlRequest.Doctor(own, false, Duration.ofSeconds(9)));
-        assertThat(answer.done()).as(answer.text()).isTrue();
-        assertThat(answer.data().toString()).contains("\"own-ports\"", "the running daemon has");
-        ControlAnswer other =
-                ask(0, new ControlRequest.Doctor(List.of("/x"), false, Duration.ofSeconds(9)));
-        assertThat(other.text()).contains("reads other files");
     }
 
     private Daemon started(int id) throws Exception {

@@ -45,6 +45,7 @@ final class HouseRulesTest {
     void allModulesAreRead() {
         assertThat(sources()).hasSizeGreaterThan(100);
         assertThat(sources()).anyMatch(file -> file.startsWith(Checkout.ROOT.resolve("daemon")));
+        assertThat(sources()).anyMatch(file -> file.startsWith(Checkout.ROOT.resolve("tools")));
     }
 
     /// Methods whose body, from the line with the opening brace to the brace in the same column, is too

@@ -1,0 +1,20 @@
+package org.pgwatchdog.daemon.cli;
+
+import org.pgwatchdog.daemon.Tools;
+import org.pgwatchdog.daemon.control.ControlAnswer;
+import org.pgwatchdog.daemon.control.ControlRequest;
+import org.pgwatchdog.daemon.doctor.Examination;
+import org.pgwatchdog.daemon.wiring.RunOptions;
+
+/// The way into this module. `META-INF/services` names it, so that [Tools#load] finds it.
+public final class InstalledTools implements Tools {
+    @Override
+    public int execute(String[] arguments) {
+        return Commands.execute(arguments);
+    }
+
+    @Override
+    public ControlAnswer examine(RunOptions options, ControlRequest.Doctor request) {
+        return Examination.answer(options, request);
+    }
+}

@@ -1,0 +1,60 @@
+package org.pgwatchdog.daemon;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.daemon.control.ControlAnswer;
+import org.pgwatchdog.daemon.control.ControlClient;
+import org.pgwatchdog.daemon.control.ControlRequest;
+import org.pgwatchdog.daemon.doctor.Examination;
+
+/// A running service finds the tools, and makes the checks of `doctor` with them.
+final class DoctorDaemonTest {
+    @TempDir Path directory;
+
+    private final int port = FreePorts.next();
+
+    @Test
+    void doctorsChecksAreMadeInsideForTheFilesThatTheDaemonReads() throws Exception {
+        Path file = configuration();
+        try (StartedDaemons daemons = new StartedDaemons()) {
+            daemons.start(file, OptionalInt.of(0), directory);
+            ControlAnswer answer = examine(Examination.absolute(List.of(file)));
+            assertThat(answer.done()).as(answer.text()).isTrue();
+            assertThat(answer.data().toString())
+                    .contains("\"own-ports\"", "the running daemon has");
+            assertThat(examine(List.of("/x")).text()).contains("reads other files");
+        }
+    }
+
+    private ControlAnswer examine(List<String> files) throws IOException {
+        return ControlClient.exchange(
+                directory.resolve(".s.PGWATCHDOG." + port),
+                new ControlRequest.Doctor(files, false, Duration.ofSeconds(9)),
+                Duration.ofSeconds(30));
+    }
+
+    private Path configuration() throws IOException {
+        return Files.write(
+                directory.resolve("pgpool.conf"),
+                List.of(
+                        "hostname0 = '127.0.0.1'",
+                        "wd_port0 = " + port,
+                        "pgpool_port0 = " + FreePorts.next(),
+                        "heartbeat_hostname0 = '127.0.0.1'",
+                        "heartbeat_port0 = " + FreePorts.next(),
+                        "wd_ipc_socket_dir = '" + directory + "'",
+                        "local_pgpool = off",
+                        "delegate_ip = '127.0.0.100'",
+                        "if_up_cmd = '/bin/true $_IP_$'",
+                        "if_down_cmd = '/bin/true $_IP_$'",
+                        "arping_cmd = ''"));
+    }
+}
