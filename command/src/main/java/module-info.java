@@ -1,7 +1,9 @@
-/// Runs external commands with a time limit and kills all processes that they started. Depends on no other module.
+/// Runs external commands with a time limit and kills all processes that they started; has the time limits, waits and
+/// periodic watches of the other modules, too. Depends on no other module.
 module org.pgwatchdog.command {
     requires static transitive org.jspecify;
     requires org.slf4j;
 
     exports org.pgwatchdog.command;
+    exports org.pgwatchdog.command.time;
 }

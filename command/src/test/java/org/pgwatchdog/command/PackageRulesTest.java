@@ -14,7 +14,7 @@ class PackageRulesTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
-                        "org.pgwatchdog.command", "java..", "org.slf4j", "org.jspecify..")
+                        "org.pgwatchdog.command..", "java..", "org.slf4j", "org.jspecify..")
                 .check(
                         new ClassFileImporter()
                                 .withImportOption(new ImportOption.DoNotIncludeTests())

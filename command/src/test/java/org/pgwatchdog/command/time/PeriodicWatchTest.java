@@ -1,0 +1,101 @@
+package org.pgwatchdog.command.time;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// When a watch looks, and when it ends.
+@Timeout(60)
+final class PeriodicWatchTest {
+    private static final Duration SHORT = Duration.ofMillis(1);
+    private static final Duration LONG = Duration.ofHours(1);
+
+    private final Semaphore looks = new Semaphore(0);
+
+    @Test
+    void aLookThatThrowsIsFollowedByTheNext() throws InterruptedException {
+        Runnable look =
+                () -> {
+                    looks.release();
+                    throw new IllegalStateException("on purpose");
+                };
+        try (var watch = new PeriodicWatch("broken", look, Duration.ofMillis(50))) {
+            watch.start();
+
+            looks.acquire(2);
+        }
+    }
+
+    @Test
+    void theFirstLookWaitsForTheDelayOrACall() throws InterruptedException {
+        try (var watch = new PeriodicWatch("late", looks::release, LONG)) {
+            watch.startAfter(LONG);
+            assertThat(looks.tryAcquire(50, TimeUnit.MILLISECONDS)).isFalse();
+
+            watch.lookNow();
+            looks.acquire();
+            assertThat(looks.tryAcquire(50, TimeUnit.MILLISECONDS)).isFalse();
+        }
+    }
+
+    @Test
+    void aCallDuringALookThatWaitsIsNotLost() throws InterruptedException {
+        var goOn = new Semaphore(0);
+        Runnable look =
+                () -> {
+                    looks.release();
+                    goOn.acquireUninterruptibly();
+                    LockSupport.parkNanos(1);
+                };
+        try (var watch = new PeriodicWatch("busy", look, LONG)) {
+            watch.start();
+            looks.acquire();
+
+            watch.lookNow();
+            goOn.release(2);
+
+            looks.acquire();
+        }
+    }
+
+    @Test
+    void endsEvenIfALookSwallowsTheInterrupt() throws InterruptedException {
+        var ends = new Semaphore(0);
+        Runnable look =
+                () -> {
+                    looks.release();
+                    Waits.sleep(LONG);
+                    Thread.interrupted();
+                };
+        var watch = new PeriodicWatch("deaf", look, SHORT).atEnd(ends::release);
+        watch.start();
+        looks.acquire();
+
+        watch.close();
+
+        assertThat(watch.outlasts(LONG)).isFalse();
+        assertThat(ends.availablePermits()).isOne();
+    }
+
+    @Test
+    void startsOnceAgainAfterAStopAndNeverAfterItIsClosed() throws InterruptedException {
+        var watch = new PeriodicWatch("switched", looks::release, LONG);
+        for (int time = 0; time < 2; time++) {
+            watch.runIf(true);
+            watch.runIf(true);
+            looks.acquire();
+            watch.runIf(false);
+            assertThat(watch.outlasts(LONG)).isFalse();
+        }
+
+        watch.close();
+        watch.start();
+
+        assertThat(looks.tryAcquire(50, TimeUnit.MILLISECONDS)).isFalse();
+    }
+}
