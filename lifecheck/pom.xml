@@ -16,6 +16,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>org.pgwatchdog</groupId><artifactId>command</artifactId></dependency>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>watchdog-core</artifactId></dependency>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>wire-protocol</artifactId></dependency>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>pg-session</artifactId></dependency>

@@ -18,6 +18,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>org.pgwatchdog</groupId><artifactId>command</artifactId></dependency>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>database</artifactId></dependency>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>pg-session</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

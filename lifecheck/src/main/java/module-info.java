@@ -9,6 +9,7 @@ module org.pgwatchdog.lifecheck {
     requires io.netty.transport;
     requires io.netty.transport.classes.epoll;
     requires io.netty.transport.unix.common;
+    requires org.pgwatchdog.command;
     requires org.slf4j;
 
     exports org.pgwatchdog.lifecheck;

@@ -3,6 +3,7 @@ module org.pgwatchdog.replication {
     requires static transitive org.jspecify;
     requires transitive org.pgwatchdog.database;
     requires transitive org.pgwatchdog.session;
+    requires org.pgwatchdog.command;
     requires org.slf4j;
 
     exports org.pgwatchdog.replication;

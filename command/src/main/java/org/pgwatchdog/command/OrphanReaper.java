@@ -2,6 +2,7 @@ package org.pgwatchdog.command;
 
 import java.time.Duration;
 import java.util.Set;
+import org.pgwatchdog.command.time.PeriodicWatch;
 
 /// Does what an init process does for others: in a container this process may be process 1, to which the kernel gives the
 /// children of processes that have ended. Those that a `failover_command` has left behind would stay in the process table
@@ -11,28 +12,20 @@ public final class OrphanReaper {
     /// two looks in a row is an orphan.
     static final Duration PERIOD = Duration.ofSeconds(10);
 
+    private Set<Long> before = Set.of();
+
     private OrphanReaper() {}
 
     /// Starts to reap if this process is process 1; returns at once.
     public static void startIfFirst() {
         if (ProcessHandle.current().pid() == 1) {
-            Thread.ofPlatform().daemon().name("reaper").start(() -> run(PERIOD));
+            new PeriodicWatch("reaper", new OrphanReaper()::reap, PERIOD).startAfter(PERIOD);
         }
     }
 
-    /// Reaps until the thread is interrupted.
-    static void run(Duration period) {
-        long self = ProcessHandle.current().pid();
-        Set<Long> before = Set.of();
-        try {
-            while (true) {
-                Thread.sleep(period);
-                Set<Long> ended = ProcessTree.zombiesOf(self);
-                ended.stream().filter(before::contains).forEach(PipeCalls::reap);
-                before = ended;
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+    private void reap() {
+        Set<Long> ended = ProcessTree.zombiesOf(ProcessHandle.current().pid());
+        ended.stream().filter(before::contains).forEach(PipeCalls::reap);
+        before = ended;
     }
 }

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.restart.RestartNote;
@@ -320,8 +321,8 @@ final class EscalationRunner implements EffectRouter.Vip {
                 last.interrupt();
             }
         }
-        if (last != null) {
-            await(last, releaseLimit);
+        if (Waits.outlasts(last, releaseLimit)) {
+            LOG.warn("an escalation command does not end");
         }
         if (mayBeUp) {
             VipOutcome outcome = actions.down(releaseLimit);
@@ -452,15 +453,5 @@ final class EscalationRunner implements EffectRouter.Vip {
             }
         }
         sink.accept(event);
-    }
-
-    private static void await(Thread thread, Duration limit) {
-        try {
-            if (!thread.join(limit)) {
-                LOG.warn("an escalation command does not end");
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

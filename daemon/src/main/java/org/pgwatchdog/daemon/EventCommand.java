@@ -10,6 +10,7 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.CommandLine;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.CommandRunner;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.slf4j.Logger;
@@ -119,12 +120,8 @@ final class EventCommand implements Consumer<HistoryEntry>, AutoCloseable {
         synchronized (this) {
             last = worker;
         }
-        try {
-            if (last != null && !last.join(CLOSING)) {
-                last.interrupt();
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        if (last != null && Waits.outlasts(last, CLOSING)) {
+            last.interrupt();
         }
     }
 }

@@ -3,6 +3,7 @@ package org.pgwatchdog.daemon;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,14 +34,10 @@ final class FaultDump implements AutoCloseable {
         synchronized (this) {
             waitedFor = writer;
         }
-        try {
-            if (waitedFor != null && !waitedFor.join(DUMP_TIMEOUT)) {
-                LOG.error(
-                        "the flight recorder was not written within {} s; is the disk full or slow?",
-                        DUMP_TIMEOUT.toSeconds());
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        if (Waits.outlasts(waitedFor, DUMP_TIMEOUT)) {
+            LOG.error(
+                    "the flight recorder was not written within {} s; is the disk full or slow?",
+                    DUMP_TIMEOUT.toSeconds());
         }
     }
 }

@@ -2,7 +2,7 @@ package org.pgwatchdog.daemon;
 
 import java.io.IOException;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.status.NoticeLog;
 
@@ -17,7 +17,7 @@ final class PatientPort implements AutoCloseable {
     private final String what;
     private final Opening opening;
     private final NoticeLog notices;
-    private @Nullable Thread attempts;
+    private final PeriodicWatch attempts = new PeriodicWatch("patient-port", this::tryAgain, PAUSE);
     private boolean closed;
 
     /// Opens the port.
@@ -47,17 +47,13 @@ final class PatientPort implements AutoCloseable {
                             + what
                             + " until their port is free: "
                             + taken.getMessage());
-            attempts = Thread.ofPlatform().daemon().name("patient-port").start(this::tryAgain);
+            attempts.startAfter(PAUSE);
         }
     }
 
     private void tryAgain() {
-        try {
-            do {
-                Thread.sleep(PAUSE);
-            } while (!isDone());
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        if (isDone()) {
+            attempts.close();
         }
     }
 
@@ -78,8 +74,6 @@ final class PatientPort implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        if (attempts != null) {
-            attempts.interrupt();
-        }
+        attempts.close();
     }
 }

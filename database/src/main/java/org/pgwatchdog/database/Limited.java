@@ -8,10 +8,11 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import org.pgwatchdog.command.time.Waits;
 
 /// Waits with a limit for what may hang: disks and processes.
 final class Limited {
-    private static final long PAUSE_MILLIS = 5;
+    private static final Duration PAUSE = Duration.ofMillis(5);
 
     private Limited() {}
 
@@ -39,18 +40,7 @@ final class Limited {
     ///
     /// @return whether it does
     static boolean await(Duration limit, BooleanSupplier condition) {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - start > limit.toNanos()) {
-                return false;
-            }
-            try {
-                Thread.sleep(PAUSE_MILLIS);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                return condition.getAsBoolean();
-            }
-        }
-        return true;
+        // An interrupt cuts the last pause short, and the condition may have come true in it.
+        return Waits.until(limit, PAUSE, condition::getAsBoolean) || condition.getAsBoolean();
     }
 }

@@ -15,7 +15,7 @@ class PackageRulesTest {
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "org.pgwatchdog.database..",
-                        "org.pgwatchdog.command",
+                        "org.pgwatchdog.command..",
                         "java..",
                         "org.slf4j",
                         "org.jspecify..")

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
@@ -226,7 +227,7 @@ public final class Lifecheck implements AutoCloseable {
     @Override
     public void close() {
         loop.stop();
-        joinThread();
+        if (Waits.outlasts(thread, LifecheckLimits.CLOSE_MAX)) { LOG.warn("the life check's thread does not end"); }
         if (sender != null) {
             sender.close();
         }
@@ -241,18 +242,6 @@ public final class Lifecheck implements AutoCloseable {
         workers.shutdownNow();
     }
 
-    private void joinThread() {
-        if (thread.getState() == Thread.State.NEW) {
-            return;
-        }
-        try {
-            if (!thread.join(LifecheckLimits.CLOSE_MAX)) {
-                LOG.warn("the life check's thread does not end");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
 
     /// Cancels probes that exceed their time limit.
     private record Overdue(ProbeExecutor probeExecutor) implements Watch {

@@ -1,5 +1,6 @@
 package org.pgwatchdog.lifecheck;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -11,6 +12,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import org.pgwatchdog.command.time.PeriodicWatch;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.lifecheck.detect.Outside;
 import org.pgwatchdog.lifecheck.detect.Reach;
 import org.pgwatchdog.lifecheck.probe.ProbeOutcome;
@@ -33,7 +36,8 @@ public final class OutsideCheck implements AutoCloseable {
     private final ExecutorService workers =
             Executors.newThreadPerTaskExecutor(
                     Thread.ofPlatform().name("outside-", 0).daemon().factory());
-    private final Thread thread = Thread.ofPlatform().name("outside").daemon().unstarted(this::run);
+    private TimeLimit period = new TimeLimit(Duration.ZERO);
+private final PeriodicWatch watch = new PeriodicWatch("outside", this::round, () -> period.remaining());
     private volatile boolean closed;
 
     public OutsideCheck(OutsideSettings settings, OutsideListener listener) {
@@ -47,37 +51,26 @@ public final class OutsideCheck implements AutoCloseable {
 
     /// Starts the checks and returns at once.
     public void start() {
-        thread.start();
+        watch.start();
     }
 
     /// Stops the checks. A call of the listener in progress may still finish.
     @Override
     public void close() {
         closed = true;
-        thread.interrupt();
+        watch.close();
         workers.shutdownNow();
     }
 
-    private void run() {
-        while (!closed) {
-            long begun = System.nanoTime();
-            try {
-                round();
-            } catch (InterruptedException | RejectedExecutionException _) {
-                return;
-            } catch (RuntimeException fault) {
-                LOG.error("a round over np_targets broke", fault);
-            }
-            LockSupport.parkNanos(settings.period().toNanos() - (System.nanoTime() - begun));
-        }
-    }
 
-    private void round() throws InterruptedException {
+    private void round() { period = new TimeLimit(settings.period());
         try {
             OutsideTarget answered =
                     workers.invokeAny(questions, settings.period().toNanos(), TimeUnit.NANOSECONDS);
             judge(true, answered + " answers again");
-        } catch (ExecutionException | TimeoutException _) {
+        } catch (InterruptedException | RejectedExecutionException _) {
+watch.close();
+} catch (ExecutionException | TimeoutException _) {
             if (questions.stream().anyMatch(question -> question.undecided)) {
                 LOG.warn(
                         "np_targets cannot be asked: {}",

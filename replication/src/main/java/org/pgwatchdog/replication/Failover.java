@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
@@ -139,7 +140,7 @@ final class Failover {
     }
 
     private void lookAgain() {
-        boolean _ = Pace.sleep(PAUSE);
+        boolean _ = Waits.sleep(PAUSE);
         look();
     }
 

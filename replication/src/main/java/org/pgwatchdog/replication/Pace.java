@@ -1,45 +1,21 @@
 package org.pgwatchdog.replication;
 
 import java.time.Duration;
+import org.pgwatchdog.command.time.Waits;
 
 /// Waiting in small steps.
 final class Pace {
-    private static final long PAUSE_MILLIS = 10;
+    private static final Duration PAUSE = Duration.ofMillis(10);
 
     private Pace() {}
-
-    /// Something that may come true.
-    interface Condition<E extends Exception> {
-        boolean holds() throws E;
-    }
 
     /// Waits until it holds.
     ///
     /// @return whether it holds; false also if this thread is interrupted
-    static <E extends Exception> boolean until(Duration limit, Condition<E> condition) throws E {
-        long start = System.nanoTime();
-        while (!condition.holds()) {
-            Duration passed = since(start);
-            // What is not over at once is asked for less often.
-            if (passed.compareTo(limit) > 0
-                    || !sleep(Duration.ofMillis(PAUSE_MILLIS).plus(passed.dividedBy(20)))) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    /// Waits that long.
-    ///
-    /// @return false if this thread is interrupted
-    static boolean sleep(Duration length) {
-        try {
-            Thread.sleep(length);
-            return true;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
+    static <E extends Exception> boolean until(Duration limit, Waits.Condition<E> condition)
+            throws E {
+        // What is not over at once is asked for less often.
+        return Waits.until(limit, passed -> PAUSE.plus(passed.dividedBy(20)), condition);
     }
 
     /// @param start by [System#nanoTime]

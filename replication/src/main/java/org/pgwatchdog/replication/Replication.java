@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
@@ -187,7 +188,7 @@ public final class Replication implements AutoCloseable {
     }
 
     private void watch() {
-        while (Pace.sleep(WATCH)) {
+        while (Waits.sleep(WATCH)) {
             try {
                 rehearseOnce();
                 if (!isVacant()) {

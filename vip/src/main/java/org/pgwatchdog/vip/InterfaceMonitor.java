@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.vip.linux.ChangeFeed;
 import org.pgwatchdog.vip.linux.HostInterfaces;
 import org.pgwatchdog.vip.linux.InterfaceTable;
@@ -93,13 +94,8 @@ public final class InterfaceMonitor implements AutoCloseable {
     public void close() {
         closed = true;
         wake();
-        if (Thread.currentThread().equals(thread) || thread.getState() == Thread.State.NEW) {
-            return;
-        }
-        try {
-            thread.join(CLOSE_LIMIT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!Thread.currentThread().equals(thread)) {
+            boolean _ = Waits.outlasts(thread, CLOSE_LIMIT);
         }
     }
 

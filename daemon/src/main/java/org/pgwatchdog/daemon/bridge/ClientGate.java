@@ -20,6 +20,8 @@ import org.pgwatchdog.bridge.pool.PoolAccess;
 import org.pgwatchdog.command.CommandLine;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.CommandRunner;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.event.Event;
@@ -208,10 +210,7 @@ public final class ClientGate implements AutoCloseable {
                     outcome instanceof PcpOutcome.Done<Integer>(Integer number)
                             ? number + " clients are in still; see client_idle_limit_in_recovery"
                             : outcome.line();
-            try {
-                Thread.sleep(LOOK);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
+            if (!Waits.sleep(LOOK)) {
                 return Optional.of("this node ends");
             }
         }
@@ -240,16 +239,13 @@ public final class ClientGate implements AutoCloseable {
     /// Waits for the recovered backend. It is attached here a moment after its recovery has ended, and what a client wrote
     /// before that would be missing on it. False if this node ends meanwhile.
     private boolean awaitBackends() {
-        long end = System.nanoTime() + ATTACH_MAX.toNanos();
+        var time = new TimeLimit(ATTACH_MAX);
         for (int looks = 0; looks < EMPTY_LOOKS; ) {
-            try {
-                Thread.sleep(LOOK);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
+            if (!Waits.sleep(LOOK)) {
                 return false;
             }
             looks = whole.getAsBoolean() ? looks + 1 : 0;
-            if (looks == 0 && System.nanoTime() - end >= 0) {
+            if (looks == 0 && time.spent()) {
                 tell(
                         NoticeLevel.WARN,
                         "clients are admitted again, though pgpool has not attached all backends in "

@@ -29,6 +29,7 @@ import org.pgwatchdog.bridge.health.ReplicationCheck;
 import org.pgwatchdog.bridge.health.ReplicationReport;
 import org.pgwatchdog.bridge.health.RoleSurvey;
 import org.pgwatchdog.bridge.pool.DatabaseAccess;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.session.FailureKind;
 
 /// Connects to this node's backends. It answers the bridge's questions and, in managed mode, checks health and
@@ -179,14 +180,14 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
         if (target.isEmpty()) {
             return new Answer(false, "backend " + backend + " is not configured");
         }
-        long end = System.nanoTime() + PASSING_MAX.toNanos();
+        var time = new TimeLimit(PASSING_MAX);
         while (true) {
             switch (by.probe(target.get(), LIMIT)) {
                 case ProbeOutcome.Answered _ -> {
                     return new Answer(true, "");
                 }
                 case ProbeOutcome.Failed failed
-                        when failed.kind() == FailureKind.PASSING && System.nanoTime() < end ->
+                        when failed.kind() == FailureKind.PASSING && !time.spent() ->
                         // A server that shuts down still answers, so the probe waits for its final
                         // state.
                         LockSupport.parkNanos(PASSING_PAUSE.toNanos());

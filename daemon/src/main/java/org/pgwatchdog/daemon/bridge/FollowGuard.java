@@ -6,6 +6,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import org.pgwatchdog.bridge.engine.HookCall;
 import org.pgwatchdog.bridge.pool.HookAccess;
+import org.pgwatchdog.command.time.TimeLimit;
 
 /// Keeps a follow_primary_command from deleting the last copy of the data when the new primary fails.
 ///
@@ -60,12 +61,12 @@ final class FollowGuard implements HookAccess {
 
     private boolean passesProbation(int primary) {
         if (proven != primary && !primaries.isSynchronous(primary)) {
-            long end = System.nanoTime() + probation.toNanos();
+            var time = new TimeLimit(probation);
             do {
                 if (!primaries.staysUp(primary)) {
                     return false;
                 }
-            } while (System.nanoTime() - end < 0);
+            } while (!time.spent());
         }
         proven = primary;
         return true;

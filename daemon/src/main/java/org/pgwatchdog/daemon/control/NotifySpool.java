@@ -18,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.daemon.logging.RepeatLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,11 +90,7 @@ public final class NotifySpool implements AutoCloseable {
             return; // The daemon failed to start before this thread was started.
         }
         thread.interrupt();
-        try {
-            thread.join(CLOSE_TIMEOUT);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        boolean _ = Waits.outlasts(thread, CLOSE_TIMEOUT);
     }
 
     private void run() {

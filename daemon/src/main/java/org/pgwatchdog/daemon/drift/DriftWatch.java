@@ -1,7 +1,5 @@
 package org.pgwatchdog.daemon.drift;
 
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,28 +8,18 @@ import org.pgwatchdog.daemon.status.MonitorReport;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.ReadinessReport;
 import org.pgwatchdog.vip.VirtualIp;
-import org.pgwatchdog.vip.drift.VipMonitor;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Runs the monitors of the current virtual IP, on every node. They check that this node could raise the address,
 /// observe where the address leads, and repair that on the node that holds it. Thread-safe.
 public final class DriftWatch implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(DriftWatch.class);
-
-    /// How long the end of the monitors waits for each loop. A call in progress is interrupted.
-    private static final Duration END_LIMIT = Duration.ofSeconds(2);
-
     private final MonitoredNode node;
     private final NoticeLog notices;
     private final Map<String, Long> repairedBefore = new TreeMap<>();
-    private List<Running> running = List.of();
+    private List<MonitorLoop> running = List.of();
     private Readiness readiness;
     private @Nullable VirtualIp watched;
     private boolean started;
     private boolean closed;
-
-    private record Running(MonitorLoop loop, Thread thread) {}
 
     public DriftWatch(MonitoredNode node, NoticeLog notices) {
         this.node = node;
@@ -48,30 +36,30 @@ public final class DriftWatch implements AutoCloseable {
     /// Handles a virtual IP that is no longer in use, or never was. Monitors the current one instead, and closes
     /// `former` when its monitors have ended. Returns at once.
     public synchronized void retire(VirtualIp former) {
-        List<Running> ending = List.of();
+        List<MonitorLoop> ending = List.of();
         if (started && !closed && former.equals(watched)) {
             ending = end();
             // Nothing is known of the next one yet.
             var _ = node.ready(true);
             begin();
         }
-        List<Running> last = ending;
+        List<MonitorLoop> last = ending;
         Thread.ofVirtual()
                 .name("vip-retire")
                 .start(() -> {
-                    last.forEach(DriftWatch::await);
+                    last.forEach(MonitorLoop::awaitEnd);
                     former.close();
                 });
     }
 
     /// Handles an operator's action: contested monitors may repair again.
     public synchronized void pardon() {
-        running.forEach(each -> each.loop().pardon());
+        running.forEach(MonitorLoop::pardon);
     }
 
     /// The state of all monitors at their last check.
     public synchronized List<MonitorReport> monitors() {
-        return running.stream().flatMap(each -> each.loop().reports().stream()).toList();
+        return running.stream().flatMap(each -> each.reports().stream()).toList();
     }
 
     /// Whether each method could raise the address here, as of the last thorough check.
@@ -82,46 +70,39 @@ public final class DriftWatch implements AutoCloseable {
     /// The number of successful repairs since the start, by method. Contains every method in use.
     public synchronized Map<String, Long> repairs() {
         Map<String, Long> all = new TreeMap<>(repairedBefore);
-        running.forEach(each -> add(each.loop(), all));
+        running.forEach(each -> add(each, all));
         return all;
     }
 
     /// Ends the monitors and waits a short time for calls in progress.
     @Override
     public void close() {
-        List<Running> ending;
+        List<MonitorLoop> ending;
         synchronized (this) {
             closed = true;
             ending = end();
         }
-        ending.forEach(DriftWatch::await);
+        ending.forEach(MonitorLoop::awaitEnd);
     }
 
     private void begin() {
         readiness = new Readiness(notices, node::ready);
-        var begun = new ArrayList<Running>();
         VirtualIp vip = node.vip();
         watched = vip;
         vip.whenOutOfReach(readiness::isInVain);
-        for (VipMonitor monitor : vip.monitors()) {
-            var loop = new MonitorLoop(monitor, node, notices, readiness);
-            begun.add(
-                    new Running(
-                            loop,
-                            Thread.ofPlatform()
-                                    .daemon()
-                                    .name("monitor-" + monitor.method())
-                                    .start(loop)));
-        }
-        running = List.copyOf(begun);
+        running =
+                vip.monitors().stream()
+                        .map(monitor -> new MonitorLoop(monitor, node, notices, readiness))
+                        .toList();
+        running.forEach(MonitorLoop::start);
     }
 
-    private List<Running> end() {
-        List<Running> ending = running;
+    private List<MonitorLoop> end() {
+        List<MonitorLoop> ending = running;
         running = List.of();
-        for (Running each : ending) {
-            add(each.loop(), repairedBefore);
-            each.thread().interrupt();
+        for (MonitorLoop each : ending) {
+            add(each, repairedBefore);
+            each.stop();
         }
         return ending;
     }
@@ -129,15 +110,5 @@ public final class DriftWatch implements AutoCloseable {
     private static void add(MonitorLoop loop, Map<String, Long> sums) {
         sums.merge(loop.method(), 0L, Long::sum);
         loop.repaired().values().forEach(count -> sums.merge(loop.method(), count, Long::sum));
-    }
-
-    private static void await(Running ending) {
-        try {
-            if (!ending.thread().join(END_LIMIT)) {
-                LOG.warn("a monitor does not end: method={}", ending.loop().method());
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

@@ -7,10 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.locks.LockSupport;
+import org.pgwatchdog.command.time.PeriodicWatch;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.daemon.status.KnownProblem;
 import org.pgwatchdog.daemon.status.MonitorReport;
@@ -37,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /// A node that holds the address checks it once per `vip_check_interval`. Other nodes check once a minute, or sooner
 /// after they found that they could not raise the address. A result counts only if the node's role for the address was
 /// the same before and after the check. Repairs come first, then the look-up of who caused the drift, then the notices.
-final class MonitorLoop implements Runnable {
+final class MonitorLoop {
     private static final Logger LOG = LoggerFactory.getLogger(MonitorLoop.class);
 
     /// How often a node checks thoroughly that it could raise the virtual IP. Nodes that do not hold it make no other
@@ -70,21 +68,28 @@ final class MonitorLoop implements Runnable {
 
     private static final int WHO_MAX = 3;
 
+    /// How long the end waits for a check in progress, which is interrupted.
+    private static final Duration END_LIMIT = Duration.ofSeconds(2);
+
     private final VipMonitor monitor;
     private final MonitoredNode node;
     private final NoticeLog notices;
     private final Readiness readiness;
     private final DriftJudge judge;
+    private final PeriodicWatch watch;
     private final long origin = System.nanoTime();
     private Optional<Duration> lastLook = Optional.empty();
     private Optional<Duration> lastThorough = Optional.empty();
     private Duration thoroughInterval = THOROUGH_INTERVAL;
     private boolean ready = true;
+    private Optional<Pause> lastPause = Optional.empty();
     private Duration settledAt = Duration.ZERO;
     private Optional<Stand> whenLate = Optional.empty();
     private volatile boolean pardoned;
     private volatile List<MonitorReport> reports = List.of();
     private volatile Map<MonitorKind, Long> repaired = Map.of();
+
+    private record Pause(Duration begun, Duration planned) {}
 
     MonitorLoop(VipMonitor monitor, MonitoredNode node, NoticeLog notices, Readiness readiness) {
         this.monitor = monitor;
@@ -92,6 +97,7 @@ final class MonitorLoop implements Runnable {
         this.notices = notices;
         this.readiness = readiness;
         this.judge = new DriftJudge(node.rules());
+        this.watch = new PeriodicWatch("monitor-" + monitor.method(), this::beat, this::beginPause);
     }
 
     String method() {
@@ -113,24 +119,26 @@ final class MonitorLoop implements Runnable {
         pardoned = true;
     }
 
-    @Override
-    public void run() {
-        while (!Thread.currentThread().isInterrupted()) {
-            try {
-                beat();
-            } catch (
-                    RuntimeException
-                            fault) { // The next check may succeed; the address stays where it is.
-                LOG.error("the monitor broke: method={}", monitor.method(), fault);
-            }
-            sleep(node.rules().interval());
+    void start() {
+        watch.start();
+    }
+
+    /// Ends the checks; returns at once.
+    void stop() {
+        watch.close();
+    }
+
+    /// Waits a short time for the end of a loop that was stopped.
+    void awaitEnd() {
+        if (watch.outlasts(END_LIMIT)) {
+            LOG.warn("a monitor does not end: method={}", method());
         }
     }
 
-    private void sleep(Duration interval) {
-        Duration before = now();
-        LockSupport.parkNanos(interval.toNanos());
-        checkLateness(now().minus(before), interval);
+    private Duration beginPause() {
+        Duration interval = node.rules().interval();
+        lastPause = Optional.of(new Pause(now(), interval));
+        return interval;
     }
 
     /// Detects that the process was frozen. A node that held the address must then not repair anything based on what
@@ -155,6 +163,7 @@ final class MonitorLoop implements Runnable {
     }
 
     private void beat() {
+        lastPause.ifPresent(pause -> checkLateness(now().minus(pause.begun()), pause.planned()));
         judge.use(node.rules());
         if (pardoned) {
             pardoned = false;
@@ -248,23 +257,11 @@ final class MonitorLoop implements Runnable {
 
     private Map<MonitorId, Mended> repair(List<MonitorId> meant) {
         Map<MonitorId, Mended> outcomes = new LinkedHashMap<>();
-        if (meant.isEmpty()) {
-            return outcomes;
-        }
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<Mended>> ended =
-                    threads.invokeAll(
-                            meant.stream()
-                                    .<java.util.concurrent.Callable<Mended>>map(
-                                            id -> () -> repair(id))
-                                    .toList());
+        List<Mended> ended = Task.each("repair", meant, meant.size(), this::repair);
+        if (!Thread.currentThread().isInterrupted()) {
             for (int i = 0; i < meant.size(); i++) {
-                outcomes.put(meant.get(i), ended.get(i).get());
+                outcomes.put(meant.get(i), ended.get(i));
             }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException broken) {
-            throw new IllegalStateException("repairing " + meant, broken.getCause());
         }
         return outcomes;
     }

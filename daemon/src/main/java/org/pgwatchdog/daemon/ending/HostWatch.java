@@ -5,19 +5,17 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.vip.aws.imds.InstanceMetadata;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Checks the instance metadata for notices about the end of this host (`aws_interruption_check`), and orders a
 /// switchover if needed. Uses one thread. Thread-safe; no method blocks.
@@ -33,7 +31,6 @@ public final class HostWatch implements AutoCloseable {
     private static final Duration UNANSWERED = Duration.ofSeconds(30);
 
     private static final String CODE = "HOST_ENDING";
-    private static final Logger LOG = LoggerFactory.getLogger(HostWatch.class);
 
     private final Announcements announcements;
     private final Departure departure;
@@ -43,7 +40,10 @@ public final class HostWatch implements AutoCloseable {
     private int unanswered;
     private String toldId = "";
     private String toldText = "";
-    private @Nullable Thread thread;
+private Duration nextPause = USUAL;
+private final PeriodicWatch watch =
+            new PeriodicWatch("host-watch", this::beat, () -> nextPause).atEnd(this::stopped);
+    
 
     /// What the class needs from its node.
     ///
@@ -68,36 +68,22 @@ public final class HostWatch implements AutoCloseable {
     }
 
     /// Starts or stops the watch.
-    public synchronized void watch(boolean wanted) {
-        Thread running = thread;
-        if (wanted && running == null) {
-            thread = Thread.ofPlatform().daemon().name("host-watch").start(this::run);
-        } else if (!wanted && running != null) {
-            running.interrupt();
-            thread = null;
-        }
+    public void watch(boolean wanted) {
+        watch.runIf(wanted);
     }
 
     @Override
     public void close() {
-        watch(false);
+        watch.close();
     }
 
-    private void run() {
-        while (!Thread.currentThread().isInterrupted()) {
-            Duration pause = USUAL;
-            try {
-                pause = beat();
-            } catch (RuntimeException fault) { // The next check may succeed.
-                LOG.error("watching whether AWS is about to end this host failed", fault);
-            }
-            LockSupport.parkNanos(pause.toNanos());
-        }
+    private void stopped() {
         node.standingAside().set(false, "no longer watching whether AWS is about to end this host");
     }
 
-    /// Checks once, acts on the result, and returns the time until the next check.
-    private Duration beat() {
+    /// Checks once, acts on the result, and sets the time until the next check.
+    private void beat() {
+        nextPause = USUAL;
         boolean full = lastFull == null || now().minus(lastFull).compareTo(USUAL) >= 0;
         if (full) {
             lastFull = now();
@@ -105,11 +91,11 @@ public final class HostWatch implements AutoCloseable {
         unanswered = announcements.read(full) ? 0 : unanswered + 1;
         Optional<HostNotice> notice = HostNotices.gravest(announcements.texts(), Instant.now());
         if (Thread.currentThread().isInterrupted()) {
-            return USUAL;
+            return;
         }
         notice.ifPresentOrElse(this::consider, this::allIsWell);
         boolean ends = notice.filter(one -> one.grade() == HostNotice.Grade.ENDS).isPresent();
-        return pause(ends || node.holdsVip().getAsBoolean(), unanswered);
+        nextPause = pause(ends || node.holdsVip().getAsBoolean(), unanswered);
     }
 
     /// The time until the next check. It grows only while requests keep failing, because a busy host may miss single

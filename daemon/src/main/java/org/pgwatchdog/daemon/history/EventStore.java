@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 
@@ -77,15 +78,7 @@ public final class EventStore implements AutoCloseable {
     public void close() {
         closing.countDown();
         waiting.offer(Optional.empty()); // If the queue is full, the thread is already awake.
-        Thread writer = thread;
-        if (writer == null) {
-            return;
-        }
-        try {
-            writer.join(CLOSE_TIMEOUT);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        boolean _ = Waits.outlasts(thread, CLOSE_TIMEOUT);
     }
 
     private void offer(HistoryEntry fact) {

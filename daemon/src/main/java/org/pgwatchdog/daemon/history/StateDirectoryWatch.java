@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.status.NoticeLog;
 
@@ -27,8 +28,7 @@ public final class StateDirectoryWatch implements AutoCloseable {
 
     private final Path directory;
     private final NoticeLog notices;
-    private final Thread thread =
-            Thread.ofPlatform().daemon().name("state-dir").unstarted(this::run);
+    private final PeriodicWatch watch = new PeriodicWatch("state-dir", this::attempt, INTERVAL);
     private volatile boolean failing;
     private volatile long begunNanos;
     private volatile boolean busy;
@@ -40,7 +40,7 @@ public final class StateDirectoryWatch implements AutoCloseable {
 
     /// Starts the thread and returns at once.
     public void start() {
-        thread.start();
+        watch.start();
     }
 
     /// Whether the last attempt succeeded; true before the first one.
@@ -51,18 +51,7 @@ public final class StateDirectoryWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                attempt();
-                Thread.sleep(INTERVAL);
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        watch.close();
     }
 
     /// Tries once, and reports a change.

@@ -6,8 +6,8 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.pgwatchdog.command.time.PeriodicWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,9 +22,8 @@ public final class LeaderPort implements AutoCloseable {
     private final InetSocketAddress address;
     private final BooleanSupplier leads;
     private final HttpEndpoint endpoint;
-    private final Thread thread =
-            Thread.ofPlatform().daemon().name("leader-port").unstarted(this::run);
-    private volatile boolean closed;
+    private final PeriodicWatch watch;
+    private boolean open;
     private boolean complained;
 
     /// @param leads whether clients should use this node
@@ -39,26 +38,22 @@ public final class LeaderPort implements AutoCloseable {
                                 _ ->
                                         CompletableFuture.completedFuture(
                                                 HttpAnswer.text(200, "leader"))));
+        this.watch = new PeriodicWatch("leader-port", this::follow, LOOK).atEnd(endpoint::close);
     }
 
     /// Starts to follow the leadership.
     public void start() {
-        thread.start();
+        watch.start();
     }
 
-    private void run() {
-        boolean open = false;
-        while (!closed) {
-            boolean wanted = leads.getAsBoolean();
-            if (wanted && !open) {
-                open = open();
-            } else if (!wanted && open) {
-                endpoint.close();
-                open = false;
-            }
-            LockSupport.parkNanos(LOOK.toNanos());
+    private void follow() {
+        boolean wanted = leads.getAsBoolean();
+        if (wanted && !open) {
+            open = open();
+        } else if (!wanted && open) {
+            endpoint.close();
+            open = false;
         }
-        endpoint.close();
     }
 
     /// Tries to open the port. If it is taken, the next attempt may succeed; leadership does not depend on it.
@@ -79,7 +74,6 @@ public final class LeaderPort implements AutoCloseable {
     /// Closes the port at once.
     @Override
     public void close() {
-        closed = true;
-        LockSupport.unpark(thread);
+        watch.close();
     }
 }

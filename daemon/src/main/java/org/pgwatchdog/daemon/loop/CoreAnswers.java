@@ -4,8 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import org.pgwatchdog.command.time.Waits;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,14 +17,15 @@ public final class CoreAnswers {
 
     /// The answer; empty if there is none within two seconds, or if the thread is interrupted, which stays set.
     public static <T> Optional<T> await(CompletionStage<T> question) {
+        return await(question, PATIENCE);
+    }
+
+    /// The same with another limit.
+    public static <T> Optional<T> await(CompletionStage<T> question, Duration limit) {
         try {
-            return Optional.of(
-                    question.toCompletableFuture().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return Optional.empty();
-        } catch (ExecutionException | TimeoutException late) {
-            LOG.debug("the core does not answer", late);
+            return Waits.answer(question.toCompletableFuture(), limit);
+        } catch (ExecutionException refused) {
+            LOG.debug("the core does not answer", refused);
             return Optional.empty();
         }
     }

@@ -7,27 +7,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.BridgeSettings.Backend;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.status.NoticeLog;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Hands leadership to the node on whose host PostgreSQL's primary runs, as an operator's switchover does
 /// (`leader_follows_primary`). One thread. Thread-safe; nothing blocks its caller.
 public final class PrimaryFollower implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(2);
     private static final String CODE = "LEADER_FOLLOWS_PRIMARY";
-    private static final Logger LOG = LoggerFactory.getLogger(PrimaryFollower.class);
 
     private final Supplier<WatchdogSettings> settings;
     private final Supplier<CompletableFuture<ClusterSnapshot>> cluster;
@@ -35,7 +31,7 @@ public final class PrimaryFollower implements AutoCloseable {
     private final NoticeLog notices;
     private final PrimaryPlacement placement = new PrimaryPlacement();
     private final Set<Integer> strangers = new HashSet<>();
-    private @Nullable Thread thread;
+    private final PeriodicWatch watch = new PeriodicWatch("primary-follower", this::ask, PERIOD);
 
     /// Looks at nothing yet.
     ///
@@ -55,35 +51,18 @@ public final class PrimaryFollower implements AutoCloseable {
 
     /// Begins or ends to follow, as the settings now say.
     public void use(WatchdogSettings now) {
-        follow(
+        watch.runIf(
                 now.bridge().leaderFollowsPrimary()
                         && now.peers().protocol() == WatchdogSettings.Protocol.V4);
     }
 
     @Override
     public void close() {
-        follow(false);
+        watch.close();
     }
 
-    private synchronized void follow(boolean wanted) {
-        Thread running = thread;
-        if (wanted && running == null) {
-            thread = Thread.ofPlatform().daemon().name("primary-follower").start(this::run);
-        } else if (!wanted && running != null) {
-            running.interrupt();
-            thread = null;
-        }
-    }
-
-    private void run() {
-        while (!Thread.currentThread().isInterrupted()) {
-            try {
-                CoreAnswers.await(cluster.get()).ifPresent(this::look);
-            } catch (RuntimeException fault) { // The next look may go better.
-                LOG.error("looking whether the leader is beside the primary failed", fault);
-            }
-            LockSupport.parkNanos(PERIOD.toNanos());
-        }
+    private void ask() {
+        CoreAnswers.await(cluster.get()).ifPresent(this::look);
     }
 
     private void look(ClusterSnapshot now) {

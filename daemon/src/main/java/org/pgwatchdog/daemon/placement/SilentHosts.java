@@ -11,12 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.BridgeSettings.Backend;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.LostReason;
 import org.pgwatchdog.core.model.NodeId;
@@ -24,8 +23,6 @@ import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.reach.TcpProbe;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Finds backends whose host is gone: its watchdog has fallen silent or was stopped, as in a reboot, and PostgreSQL does not
 /// answer there either. A pgpool with such a backend makes each new client wait until its health check has used up all
@@ -63,15 +60,14 @@ public final class SilentHosts implements AutoCloseable {
     /// The time for PostgreSQL to start a process for a new connection.
     private static final Duration ACCEPT_MAX = Duration.ofSeconds(2);
 
-    private static final Logger LOG = LoggerFactory.getLogger(SilentHosts.class);
-
     private final WatchdogSettings settings;
     private final Supplier<CompletableFuture<ClusterSnapshot>> cluster;
     private final BiPredicate<Backend, Question> answers;
     private final Listener listener;
-    private volatile @Nullable Thread thread;
     private int looks;
-    private volatile boolean everywhere;
+private volatile boolean everywhere;
+private Duration nextPause = PERIOD;
+private final PeriodicWatch watch = new PeriodicWatch("silent-hosts", this::beat, () -> nextPause);
 
     /// What the host of a backend is asked.
     enum Question {
@@ -112,39 +108,27 @@ public final class SilentHosts implements AutoCloseable {
         this.listener = listener;
     }
 
-    public synchronized void start() {
-        thread = Thread.ofPlatform().daemon().name("silent-hosts").start(this::run);
+    public void start() {
+        watch.start();
     }
 
     /// Has every other host looked at now, because another node says that one may be gone.
     public void lookEverywhere() {
         everywhere = true;
-        Thread running = thread;
-        if (running != null) {
-            LockSupport.unpark(running);
-        }
+        watch.lookNow();
     }
 
     @Override
-    public synchronized void close() {
-        if (thread != null) {
-            thread.interrupt();
-        }
+    public void close() {
+        watch.close();
     }
 
-    private void run() {
-        while (!Thread.currentThread().isInterrupted()) {
-            Duration pause = PERIOD;
-            try {
-                Optional<ClusterSnapshot> now = CoreAnswers.await(cluster.get());
-                now.ifPresent(this::look);
-                pause = now.map(this::pause).orElse(PERIOD);
-            } catch (RuntimeException fault) { // The next look may go better.
-                LOG.error("looking for silent hosts failed", fault);
-            }
-            if (!everywhere) {
-                LockSupport.parkNanos(pause.toNanos());
-            }
+    private void beat() {
+        nextPause = PERIOD;
+        Optional<ClusterSnapshot> now = CoreAnswers.await(cluster.get());
+        if (now.isPresent()) {
+            look(now.get());
+            nextPause = pause(now.get());
         }
     }
 

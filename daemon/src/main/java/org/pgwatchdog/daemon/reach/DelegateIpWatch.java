@@ -2,28 +2,21 @@ package org.pgwatchdog.daemon.reach;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.daemon.status.DelegateIps;
 import org.pgwatchdog.daemon.status.Trouble;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Reports once when the nodes announce different `delegate_ip`s, again when the differences change, and once when all
 /// agree. A difference must be seen twice in a row, because nodes are restarted one after the other. It only reports.
 final class DelegateIpWatch implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(DelegateIpWatch.class);
-
     /// How often the nodes' `delegate_ip`s are compared.
     private static final Duration DELEGATE_IP_PERIOD = Duration.ofSeconds(5);
 
     private final WatchedNode node;
-    private final ScheduledExecutorService clock =
-            Executors.newSingleThreadScheduledExecutor(
-                    Thread.ofPlatform().name("delegate-ip-watch").daemon().factory());
+    private final PeriodicWatch watch =
+            new PeriodicWatch("delegate-ip-watch", this::ask, DELEGATE_IP_PERIOD);
     private Optional<Trouble> seen = Optional.empty();
     private Optional<Trouble> told = Optional.empty();
 
@@ -32,18 +25,11 @@ final class DelegateIpWatch implements AutoCloseable {
     }
 
     void start() {
-        long pause = DELEGATE_IP_PERIOD.toMillis();
-        var _ = clock.scheduleWithFixedDelay(this::ask, pause, pause, TimeUnit.MILLISECONDS);
+        watch.startAfter(DELEGATE_IP_PERIOD);
     }
 
     private void ask() {
-        try {
-            look(node.cluster().get().get(VipWatch.SNAPSHOT_MAX.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        } catch (Exception noAnswer) { // The next comparison may succeed.
-            LOG.debug("the nodes' delegate_ip were not compared", noAnswer);
-        }
+        node.snapshot().ifPresent(this::look);
     }
 
     /// Compares the addresses once.
@@ -69,6 +55,6 @@ final class DelegateIpWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        clock.shutdownNow();
+        watch.close();
     }
 }

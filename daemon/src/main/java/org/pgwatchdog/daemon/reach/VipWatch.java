@@ -5,12 +5,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeSnapshot;
@@ -20,8 +17,6 @@ import org.pgwatchdog.lifecheck.LifecheckLimits;
 import org.pgwatchdog.lifecheck.detect.VipReachability;
 import org.pgwatchdog.lifecheck.detect.VipSight;
 import org.pgwatchdog.lifecheck.probe.VipProbe;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Tests on every node except the leader whether a client would reach pgpool through the virtual IP. Runs once per
 /// `vip_check_interval`, for the first time one interval after the start. The leader cannot test this, because its own
@@ -29,14 +24,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// It reports when the address becomes unreachable although a leader claims it, and when it is reachable again. It does
 /// not act, because the cause may be the network between this node and the leader. The peers get the result too; the
-/// holder of the address evaluates their reports instead ([PeersViews]). Uses a platform thread, because a name look-up
-/// would pin the carrier of a virtual thread.
+/// holder of the address evaluates their reports instead ([PeersViews]). One thread.
 final class VipWatch implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(VipWatch.class);
-
-    /// How long to wait for a snapshot of the core. Without one, the check is skipped.
-    static final Duration SNAPSHOT_MAX = Duration.ofSeconds(1);
-
     private final List<VipEndpoint> endpoints;
     private final WatchedNode node;
     private final Function<String, Optional<String>> elasticIp;
@@ -44,13 +33,16 @@ final class VipWatch implements AutoCloseable {
     private final VipReachability detector = new VipReachability(LifecheckLimits.VIP_MISSES);
     private final PeersViews peers;
     private final StrayAddress stray;
-    private final Thread thread =
-            Thread.ofPlatform().name("vip-watch").daemon().unstarted(this::run);
+    private final PeriodicWatch watch =
+            new PeriodicWatch("vip-watch", this::checkIfDue, this::untilDue);
     private volatile Duration interval;
     private volatile ReachReport.@Nullable Vip view;
 
     /// The number of failed attempts in a row.
     private int missed;
+
+    /// When the last check began, or the watch itself; by [System#nanoTime].
+    private volatile long lastCheck;
 
     /// @param interval `vip_check_interval`
     /// @param elasticIp returns the public address for an allocation id; empty while unknown
@@ -70,14 +62,13 @@ final class VipWatch implements AutoCloseable {
 
     /// Starts the thread and returns at once. Does nothing without a virtual IP.
     void start() {
-        if (!endpoints.isEmpty()) {
-            thread.start();
-        }
+        lastCheck = System.nanoTime();
+        watch.runIf(!endpoints.isEmpty());
     }
 
     void use(Duration newInterval) {
         interval = newInterval;
-        LockSupport.unpark(thread);
+        watch.lookNow();
     }
 
     /// The last result; empty if this node cannot test the address.
@@ -87,36 +78,31 @@ final class VipWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
+        watch.close();
     }
 
-    private void run() {
-        long last = System.nanoTime();
-        while (!Thread.currentThread().isInterrupted()) {
-            long left = interval.toNanos() - (System.nanoTime() - last);
-            if (left > 0) {
-                LockSupport.parkNanos(left);
-                continue;
-            }
-            last = System.nanoTime();
-            try {
-                check();
-            } catch (InterruptedException _) {
-                return;
-            } catch (RuntimeException fault) { // The next test may succeed.
-                LOG.error("a look at the virtual IP broke", fault);
-            }
+    private Duration untilDue() {
+        return interval.minusNanos(System.nanoTime() - lastCheck);
+    }
+
+    private void checkIfDue() {
+        if (!untilDue().isPositive()) {
+            lastCheck = System.nanoTime();
+            check();
         }
     }
 
-    private void check() throws InterruptedException {
-        Optional<ClusterSnapshot> before = cluster();
+    private void check() {
+        Optional<ClusterSnapshot> before = node.snapshot();
         if (before.isEmpty()) {
             return;
         }
         Optional<VipSight> sight =
                 isHere(before.get()) ? Optional.empty() : look(portOf(before.get()));
-        Optional<ClusterSnapshot> after = cluster();
+        Optional<ClusterSnapshot> after = node.snapshot();
+        if (Thread.currentThread().isInterrupted()) {
+            return;
+        }
         boolean here = node.holdsVip().getAsBoolean();
         if (here) {
             peers.look(after.orElse(before.get()));
@@ -255,15 +241,6 @@ final class VipWatch implements AutoCloseable {
                                                     .orElse("there is a leader")
                                             + ": "
                                             + why);
-        }
-    }
-
-    private Optional<ClusterSnapshot> cluster() throws InterruptedException {
-        try {
-            return Optional.of(
-                    node.cluster().get().get(SNAPSHOT_MAX.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (ExecutionException | TimeoutException _) {
-            return Optional.empty();
         }
     }
 }

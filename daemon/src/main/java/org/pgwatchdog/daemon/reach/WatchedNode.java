@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.reach;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -7,6 +8,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.vip.VipOutcome;
 
@@ -25,4 +27,12 @@ public record WatchedNode(
         BooleanSupplier holdsVip,
         PeerVipReports peerReports,
         NoticeLog notices,
-        Supplier<Optional<VipOutcome>> dropStray) {}
+        Supplier<Optional<VipOutcome>> dropStray) {
+    /// How long to wait for a snapshot of the core. Without one, a check is skipped.
+    private static final Duration SNAPSHOT_MAX = Duration.ofSeconds(1);
+
+    /// The cluster as the core sees it now; empty if it does not answer in time. Blocks.
+    Optional<ClusterSnapshot> snapshot() {
+        return CoreAnswers.await(cluster.get(), SNAPSHOT_MAX);
+    }
+}

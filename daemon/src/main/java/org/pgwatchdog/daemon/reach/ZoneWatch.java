@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.status.KnownProblem;
 import org.pgwatchdog.daemon.status.NoticeLog;
@@ -16,23 +16,17 @@ import org.pgwatchdog.vip.aws.ZoneJudge;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.AvailabilityZone;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Reads the state of this node's availability zone regularly (`aws_az_check`) and reports changes. It only warns: AWS
-/// reports on the zone's control plane, and a leader that clients can still reach is better than a move. Uses one
-/// virtual thread.
-/// than a move. One virtual thread.
+/// reports on the zone's control plane, and a leader that clients can still reach is better than a move. One thread.
 final class ZoneWatch implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(ZoneWatch.class);
-
     private final AwsReadings readings;
     private final String configured;
     private final Duration limit;
-    private final Duration interval;
+
     private final NoticeLog notices;
     private final ZoneJudge judge = new ZoneJudge();
-    private final Thread thread = Thread.ofVirtual().name("zone-watch").unstarted(this::run);
+    private final PeriodicWatch watch;
     private volatile ReachReport.@Nullable Zone view;
 
     /// @param configured `aws_availability_zone`; may be empty
@@ -47,13 +41,13 @@ final class ZoneWatch implements AutoCloseable {
         this.readings = readings;
         this.configured = configured;
         this.limit = limit;
-        this.interval = interval;
+        this.watch = new PeriodicWatch("zone-watch", this::read, interval);
         this.notices = notices;
     }
 
     /// Starts the thread and returns at once.
     void start() {
-        thread.start();
+        watch.start();
     }
 
     /// The last result; empty before the first one.
@@ -63,18 +57,7 @@ final class ZoneWatch implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.interrupt();
-    }
-
-    private void run() {
-        while (!Thread.currentThread().isInterrupted()) {
-            try {
-                read();
-            } catch (RuntimeException fault) { // The next read may succeed.
-                LOG.error("reading the availability zone broke", fault);
-            }
-            LockSupport.parkNanos(interval.toNanos());
-        }
+        watch.close();
     }
 
     private void read() {

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.vip.SystemCalls;
 import org.slf4j.Logger;
@@ -25,12 +25,12 @@ public final class SystemdNotifier implements AutoCloseable {
     private static final Duration START_MAX = Duration.ofSeconds(15);
 
     private final Optional<String> socket;
-    private final Optional<Duration> watchdog;
+
     private final long begun = System.nanoTime();
     private volatile Supplier<CompletableFuture<?>> core =
             () -> CompletableFuture.completedFuture("");
     private volatile boolean stopping;
-    private @Nullable Thread pulse;
+    private final Optional<PeriodicWatch> pulse;
 
     /// @param environment the environment of this process
     /// @param pid the id of this process
@@ -40,11 +40,13 @@ public final class SystemdNotifier implements AutoCloseable {
                 Optional.ofNullable(environment.get("WATCHDOG_PID"))
                         .map(wanted -> wanted.equals(Long.toString(pid)))
                         .orElse(true);
-        watchdog =
+        pulse =
                 Optional.ofNullable(environment.get("WATCHDOG_USEC"))
-                        .filter(_ -> meant)
+                        .filter(_ -> meant && socket.isPresent())
                         .filter(text -> text.matches("[1-9][0-9]{0,15}"))
-                        .map(text -> Duration.ofNanos(Long.parseLong(text) * 1000));
+                        .map(text -> Duration.ofNanos(Long.parseLong(text) * 1000))
+                        .map(time -> Durations.part(time, 1, SIGNS_OF_LIFE))
+                        .map(period -> new PeriodicWatch("service-watchdog", this::beat, period));
     }
 
     /// Whether systemd expects reports.
@@ -62,7 +64,7 @@ public final class SystemdNotifier implements AutoCloseable {
             tell(status + "\nEXTEND_TIMEOUT_USEC=" + START_MAX.toNanos() / 1000);
         } else {
             tell("READY=1\n" + status);
-            beat();
+            pulse.ifPresent(PeriodicWatch::start);
         }
     }
 
@@ -72,14 +74,7 @@ public final class SystemdNotifier implements AutoCloseable {
     public synchronized void ready(Supplier<CompletableFuture<?>> core) {
         this.core = core;
         tell("READY=1\nSTATUS=taking part in the cluster");
-        beat();
-    }
-
-    private void beat() {
-        if (socket.isPresent() && watchdog.isPresent() && pulse == null) {
-            Duration period = Durations.part(watchdog.get(), 1, SIGNS_OF_LIFE);
-            pulse = Thread.ofVirtual().name("service-watchdog").start(() -> beat(period));
-        }
+        pulse.ifPresent(PeriodicWatch::start);
     }
 
     /// Reports the start of an orderly stop. A core that ends from then on is no news.
@@ -90,25 +85,16 @@ public final class SystemdNotifier implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        if (pulse != null) {
-            pulse.interrupt();
-        }
+        pulse.ifPresent(PeriodicWatch::close);
     }
 
-    private void beat(Duration period) {
-        try {
-            while (true) {
-                core.get()
-                        .thenRun(() -> tell("WATCHDOG=1"))
-                        .exceptionally(_ -> {
-                            warnOfSilence();
-                            return null;
-                        });
-                Thread.sleep(period);
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+    private void beat() {
+        core.get()
+                .thenRun(() -> tell("WATCHDOG=1"))
+                .exceptionally(_ -> {
+                    warnOfSilence();
+                    return null;
+                });
     }
 
     private void warnOfSilence() {

@@ -15,6 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.VoteRecord;
 import org.pgwatchdog.core.model.VoterMemory;
@@ -100,12 +101,8 @@ public final class VoteStore implements AutoCloseable {
             return;
         }
         last.interrupt();
-        try {
-            if (!last.join(CLOSE_TIMEOUT)) {
-                LOG.warn("the disk does not take the votes: file={}", file);
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        if (Waits.outlasts(last, CLOSE_TIMEOUT)) {
+            LOG.warn("the disk does not take the votes: file={}", file);
         }
     }
 

@@ -7,8 +7,8 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,12 +36,8 @@ public final class OwnAddress {
             return;
         }
         NodeAddress self = settings.cluster().localAddress();
-        long start = System.nanoTime();
-        while (!isHere(self.host())) {
-            if (System.nanoTime() - start > PATIENCE.toNanos()) {
-                throw failure(settings, self);
-            }
-            LockSupport.parkNanos(PAUSE.toNanos());
+        if (!Waits.until(PATIENCE, PAUSE, () -> isHere(self.host()))) {
+            throw failure(settings, self);
         }
     }
 

@@ -5,11 +5,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.pgwatchdog.bridge.pool.PoolAccess;
+import org.pgwatchdog.command.time.Waits;
 
 /// Makes the clients of the local pgpool wait for a moment in which they would fail: it suspends the processes that serve them,
 /// and the kernel keeps new connections in its queue. Thread-safe.
@@ -92,8 +91,9 @@ public final class ClientHold implements AutoCloseable {
             return request.get();
         }
         try {
-            boolean _ = await(SLEEP_MAX, () -> !waits(main.get(), "nanosleep", "do_wait"));
-            if (await(BUSY_MAX, () -> waits(main.get(), "select", "poll"))) {
+            boolean _ =
+                    Waits.until(SLEEP_MAX, LOOK, () -> !waits(main.get(), "nanosleep", "do_wait"));
+            if (Waits.until(BUSY_MAX, LOOK, () -> waits(main.get(), "select", "poll"))) {
                 hold(CHANGE_MAX);
             }
             PoolAccess.Verdict verdict = request.get();
@@ -114,8 +114,9 @@ public final class ClientHold implements AutoCloseable {
 
     private void awaitChange() {
         traces.flatMap(PoolTraces::main)
-                .ifPresent(
-                        main -> await(CHANGE_MAX, () -> !isHolding() || waits(main, "nanosleep")));
+                .ifPresent(main ->
+                        Waits.until(
+                                CHANGE_MAX, LOOK, () -> !isHolding() || waits(main, "nanosleep")));
     }
 
     private synchronized boolean isHolding() {
@@ -124,17 +125,6 @@ public final class ClientHold implements AutoCloseable {
 
     private static boolean waits(PoolProcess main, String... functions) {
         return Stream.of(functions).anyMatch(main.waitsIn()::contains);
-    }
-
-    private static boolean await(Duration limit, BooleanSupplier condition) {
-        long end = System.nanoTime() + limit.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - end >= 0) {
-                return false;
-            }
-            LockSupport.parkNanos(LOOK.toNanos());
-        }
-        return true;
     }
 
     private List<PoolProcess> children() {

@@ -22,7 +22,7 @@ public final class BackendProbe implements AutoCloseable {
                     target.loginAs(target.login(), SESSION_NAME),
                     limits,
                     (session, budget) ->
-                            new ProbeOutcome.Answered(Inquiry.role(session, budget.left())));
+                            new ProbeOutcome.Answered(Inquiry.role(session, budget.asTimeout())));
         } catch (SessionException e) {
             return Inquiry.failed(e);
         }

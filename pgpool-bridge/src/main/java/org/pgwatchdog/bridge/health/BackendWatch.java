@@ -8,6 +8,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import org.pgwatchdog.bridge.engine.BackendRole;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.session.FailureKind;
 import org.pgwatchdog.session.LoginLine;
 import org.pgwatchdog.session.PgSession;
@@ -38,9 +40,9 @@ final class BackendWatch implements Runnable {
     private Optional<PgSession> session = Optional.empty();
     private Optional<BackendHealth> reported = Optional.empty();
     private boolean hasTried;
-    private Optional<Budget> passing = Optional.empty();
+    private Optional<TimeLimit> passing = Optional.empty();
     private Duration pause = HealthLimits.UNDECIDED_PAUSE;
-    private Budget earlyGap = new Budget(Duration.ZERO);
+    private TimeLimit earlyGap = new TimeLimit(Duration.ZERO);
 
     BackendWatch(BackendTarget target, IntPredicate wanted, HealthListener listener) {
         this.target = target;
@@ -75,8 +77,8 @@ final class BackendWatch implements Runnable {
     }
 
     /// Waits for the end of the thread after [#close].
-    void join(Duration limit) throws InterruptedException {
-        if (!thread.join(limit)) {
+    void join(Duration limit) {
+        if (Waits.outlasts(thread, limit)) {
             LOG.warn("a health check does not end node={}", target.id());
         }
     }
@@ -162,7 +164,7 @@ final class BackendWatch implements Runnable {
 
     /// Logs in again, after it has ended the previous session.
     private ProbeOutcome logIn() {
-        Budget budget = new Budget(target.times().limits().whole());
+        TimeLimit budget = new TimeLimit(target.times().limits().whole());
         session = Optional.empty();
         try {
             PgSession opened = line.open();
@@ -187,9 +189,9 @@ final class BackendWatch implements Runnable {
             return Inquiry.failed(failure);
         }
         if (passing.isEmpty()) {
-            passing = Optional.of(new Budget(HealthLimits.PASSING_MAX));
+            passing = Optional.of(new TimeLimit(HealthLimits.PASSING_MAX));
         }
-        return passing.get().isSpent()
+        return passing.get().spent()
                 ? new ProbeOutcome.Failed(
                         "no sessions for "
                                 + HealthLimits.PASSING_MAX.toMinutes()
@@ -201,9 +203,9 @@ final class BackendWatch implements Runnable {
 
     /// A server that accepts the login and then closes the connection counts as healthy, as natively, where no query
     /// follows. The monitoring of the session notices its end and starts another check.
-    private BackendRole role(PgSession opened, Budget budget) throws SessionException {
+    private BackendRole role(PgSession opened, TimeLimit budget) throws SessionException {
         try {
-            return Inquiry.role(opened, budget.left());
+            return Inquiry.role(opened, budget.asTimeout());
         } catch (SessionException e) {
             if (e.isTimeout()) {
                 throw e;
@@ -258,12 +260,12 @@ final class BackendWatch implements Runnable {
 
     /// Waits for the end of the period, or for a reason to check earlier.
     private void rest() throws InterruptedException {
-        Budget period = new Budget(target.times().period());
+        TimeLimit period = new TimeLimit(target.times().period());
         if (target.login().database().equals(TEMPLATE)) {
             endSession();
         }
-        while (session.isPresent() && !period.isSpent()) {
-            Duration left = period.left();
+        while (session.isPresent() && !period.spent()) {
+            Duration left = period.asTimeout();
             boolean last = left.compareTo(HealthLimits.WATCH_MAX) <= 0;
             if (hasEnded(session.get(), last ? left : HealthLimits.WATCH_MAX)) {
                 endSession();
@@ -274,8 +276,8 @@ final class BackendWatch implements Runnable {
                 return;
             }
         }
-        if (!period.isSpent()) {
-            awaitBell(period.left());
+        if (!period.spent()) {
+            awaitBell(period.asTimeout());
         }
     }
 
@@ -289,11 +291,11 @@ final class BackendWatch implements Runnable {
     }
 
     /// Ends the wait early because the session has ended, but keeps a minimum gap if that happened only recently.
-    private void awaitGap(Budget period) throws InterruptedException {
+    private void awaitGap(TimeLimit period) throws InterruptedException {
         LOG.debug("the session has ended, so check now node={}", target.id());
-        Duration gap = earlyGap.isSpent() ? Duration.ZERO : earlyGap.left();
-        awaitBell(gap.compareTo(period.left()) > 0 ? period.left() : gap);
-        earlyGap = new Budget(HealthLimits.EARLY_GAP);
+        Duration gap = earlyGap.spent() ? Duration.ZERO : earlyGap.asTimeout();
+        awaitBell(gap.compareTo(period.asTimeout()) > 0 ? period.asTimeout() : gap);
+        earlyGap = new TimeLimit(HealthLimits.EARLY_GAP);
     }
 
     private void awaitBell(Duration limit) throws InterruptedException {

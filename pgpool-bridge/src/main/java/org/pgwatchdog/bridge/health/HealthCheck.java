@@ -1,11 +1,11 @@
 package org.pgwatchdog.bridge.health;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,15 +62,7 @@ public final class HealthCheck implements AutoCloseable {
     @Override
     public void close() {
         watches.values().forEach(BackendWatch::close);
-        Budget budget = new Budget(HealthLimits.CLOSE_MAX);
-        for (BackendWatch watch : watches.values()) {
-            try {
-                Duration left = budget.left();
-                watch.join(left);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                return;
-            }
-        }
+        TimeLimit budget = new TimeLimit(HealthLimits.CLOSE_MAX);
+        watches.values().forEach(watch -> watch.join(budget.asTimeout()));
     }
 }

@@ -3,6 +3,7 @@ package org.pgwatchdog.bridge.health;
 import java.time.Duration;
 import java.util.List;
 import org.pgwatchdog.bridge.engine.BackendRole;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.session.PgSession;
 import org.pgwatchdog.session.SessionException;
 
@@ -13,7 +14,7 @@ interface Inquiry<T> {
     /// Sends the queries and evaluates the answers.
     ///
     /// @param budget the time for all queries together
-    T ask(PgSession session, Budget budget) throws SessionException;
+    T ask(PgSession session, TimeLimit budget) throws SessionException;
 
     /// The role of the server. An error that the server reports is no failure, because the login succeeded.
     static BackendRole role(PgSession session, Duration limit) throws SessionException {

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.session.LoginLine;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PgSession;
@@ -26,7 +27,7 @@ final class ProbeLines implements AutoCloseable {
     /// @throws SessionException if the login or a query fails, or the time is over
     <T> T ask(int id, LoginTarget target, LoginTarget.Limits limits, Inquiry<T> inquiry)
             throws SessionException {
-        Budget budget = new Budget(limits.whole());
+        TimeLimit budget = new TimeLimit(limits.whole());
         Line line = line(id, new Key(target, limits));
         if (!line.acquire(budget)) {
             throw SessionException.busy(limits.whole());
@@ -71,9 +72,9 @@ final class ProbeLines implements AutoCloseable {
     private record Key(LoginTarget target, LoginTarget.Limits limits) {}
 
     private record Line(LoginLine way, ReentrantLock turn) {
-        boolean acquire(Budget budget) {
+        boolean acquire(TimeLimit budget) {
             try {
-                return turn.tryLock(budget.left().toNanos(), TimeUnit.NANOSECONDS);
+                return turn.tryLock(budget.asTimeout().toNanos(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return false;

@@ -2,15 +2,14 @@ package org.pgwatchdog.bridge.health;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import org.pgwatchdog.command.time.PeriodicWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The streaming replication check (native `do_worker_child`): every `sr_check_period` it finds out which backend is
-/// the primary, which ones follow it, and how far they are behind. Runs on its own virtual thread, which also calls the
+/// the primary, which ones follow it, and how far they are behind. Runs on its own thread, which also calls the
 /// listener. Natives give up the whole round if one attached backend refuses the login; here only that backend's state
 /// is unknown.
 public final class ReplicationCheck implements AutoCloseable {
@@ -21,8 +20,8 @@ public final class ReplicationCheck implements AutoCloseable {
     private final IntPredicate attached;
     private final Consumer<ReplicationReport> listener;
     private final RoleSurvey survey;
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private final Thread thread;
+    private final PeriodicWatch watch;
+    private volatile boolean closed;
 
     /// @param backends all backends
     /// @param attached called before each round with a backend's number: only attached backends are queried
@@ -36,31 +35,19 @@ public final class ReplicationCheck implements AutoCloseable {
         this.attached = attached;
         this.listener = listener;
         this.survey = new RoleSurvey(settings.login);
-        this.thread = Thread.ofVirtual().name("replication-check").unstarted(this::run);
+        this.watch = new PeriodicWatch("replication-check", this::round, settings.period);
     }
 
     /// Starts the check; may be called once. Does nothing if the settings switch it off.
     public void start() {
-        if (settings.isOn()) {
-            thread.start();
-        }
-    }
-
-    private void run() {
-        try {
-            do {
-                round();
-            } while (!closing.await(settings.period.toNanos(), TimeUnit.NANOSECONDS));
-        } catch (InterruptedException _) {
-            LOG.debug("the replication check has ended");
-        }
+        watch.runIf(settings.isOn());
     }
 
     private void round() {
         List<BackendTarget> asked =
                 backends.stream().filter(backend -> attached.test(backend.id())).toList();
         List<BackendSighting> sightings = survey.survey(asked, settings.limit());
-        if (closing.getCount() == 0) {
+        if (closed) {
             return;
         }
         for (BackendSighting sighting : sightings) {
@@ -71,26 +58,16 @@ public final class ReplicationCheck implements AutoCloseable {
                                     sighting.id(),
                                     failed.reason()));
         }
-        try {
-            listener.accept(ReplicationReport.of(backends, sightings, settings.detachFalsePrimary));
-        } catch (RuntimeException e) {
-            LOG.error("the result of the replication check could not be processed", e);
-        }
+        listener.accept(ReplicationReport.of(backends, sightings, settings.detachFalsePrimary));
     }
 
     @Override
     public void close() {
-        closing.countDown();
-        thread.interrupt();
+        closed = true;
+        watch.close();
         survey.close();
-        try {
-            if (!thread.join(HealthLimits.CLOSE_MAX)) {
-                LOG.warn("the replication check does not end");
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        } catch (IllegalThreadStateException _) {
-            LOG.debug("the replication check was never started");
+        if (watch.outlasts(HealthLimits.CLOSE_MAX)) {
+            LOG.warn("the replication check does not end");
         }
     }
 

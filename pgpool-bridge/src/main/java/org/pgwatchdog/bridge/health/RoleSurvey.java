@@ -6,15 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.pgwatchdog.bridge.engine.BackendRole;
 import org.pgwatchdog.bridge.engine.Following;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.session.FailureKind;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PgSession;
@@ -52,27 +47,17 @@ public final class RoleSurvey implements AutoCloseable {
     ///
     /// @param limit for everything together, 250 ms or more
     public List<BackendSighting> survey(List<BackendTarget> backends, Duration limit) {
-        List<Callable<BackendSighting>> questions = new ArrayList<>();
-        for (BackendTarget backend : backends) {
-            questions.add(() -> look(backend, limit));
+        var time = new TimeLimit(limit);
+        List<Task<BackendSighting>> questions =
+                backends.stream()
+                        .map(backend -> Task.start("role-survey", () -> look(backend, limit)))
+                        .toList();
+        List<BackendSighting> sightings = new ArrayList<>();
+        for (int index = 0; index < backends.size(); index++) {
+            sightings.add(answer(backends.get(index), questions.get(index), time));
         }
-        ExecutorService threads =
-                Executors.newThreadPerTaskExecutor(
-                        Thread.ofVirtual().name("role-survey-", 0).factory());
-        try {
-            List<Future<BackendSighting>> answers =
-                    threads.invokeAll(questions, limit.toNanos(), TimeUnit.NANOSECONDS);
-            List<BackendSighting> sightings = new ArrayList<>();
-            for (int index = 0; index < backends.size(); index++) {
-                sightings.add(answer(backends.get(index), answers.get(index), limit));
-            }
-            return sightings;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return backends.stream().map(backend -> missing(backend, limit)).toList();
-        } finally {
-            threads.shutdownNow();
-        }
+        questions.forEach(Task::interrupt);
+        return sightings;
     }
 
     /// The primary among `candidates` that all of these standbys follow. Empty if one of them follows nobody, or is none.
@@ -152,13 +137,10 @@ public final class RoleSurvey implements AutoCloseable {
     }
 
     private static BackendSighting answer(
-            BackendTarget backend, Future<BackendSighting> answer, Duration limit)
-            throws InterruptedException {
+            BackendTarget backend, Task<BackendSighting> question, TimeLimit time) {
         try {
-            return answer.get();
-        } catch (CancellationException _) {
-            return missing(backend, limit);
-        } catch (ExecutionException e) { // One odd answer must not hide the other backends.
+            return question.await(time.remaining()).orElseGet(() -> missing(backend, time.limit()));
+        } catch (IllegalStateException e) { // One odd answer must not hide the other backends.
             LOG.error("asking backend {} failed", backend.id(), e.getCause());
             return BackendSighting.failed(
                     backend.id(),
@@ -202,9 +184,9 @@ public final class RoleSurvey implements AutoCloseable {
         }
     }
 
-    private static BackendSighting sight(BackendTarget backend, PgSession session, Budget budget)
+    private static BackendSighting sight(BackendTarget backend, PgSession session, TimeLimit budget)
             throws SessionException {
-        BackendRole role = Inquiry.role(session, budget.left());
+        BackendRole role = Inquiry.role(session, budget.asTimeout());
         int version = session.serverVersion();
         boolean recent = version == 0 || version >= VERSION_10;
         List<Follower> followers = new ArrayList<>();
@@ -302,10 +284,10 @@ public final class RoleSurvey implements AutoCloseable {
 
     /// The rows, or none if the server refuses the query: the user may lack the permission, which natives tolerate,
     /// too.
-    private static List<List<String>> rows(PgSession session, String query, Budget budget)
+    private static List<List<String>> rows(PgSession session, String query, TimeLimit budget)
             throws SessionException {
         try {
-            return session.ask(query, budget.left());
+            return session.ask(query, budget.asTimeout());
         } catch (SessionException e) {
             if (!e.isStatementError()) {
                 throw e;

@@ -8,13 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.wire.ProtocolException;
 import org.pgwatchdog.wire.pcp.PcpAnswer;
 import org.pgwatchdog.wire.pcp.PcpAuthentication;
@@ -315,35 +314,36 @@ public final class PcpClient {
     /// Runs the call on a separate thread and waits for it, but no longer than the limit.
     private <T> PcpOutcome<T> callInTime(Steps<T> steps) {
         PcpConversation talk = new PcpConversation(target);
-        long end = System.nanoTime() + limit.toNanos();
+        var time = new TimeLimit(limit);
         try {
             if (!turns.tryAcquire(limit.toNanos(), TimeUnit.NANOSECONDS)) {
                 return new PcpOutcome.TimedOut<>(talk.doing(), limit);
             }
-            FutureTask<PcpOutcome<T>> task = new FutureTask<>(() -> converse(talk, steps));
-            Thread.ofPlatform()
-                    .daemon()
-                    .name("pcp-call")
-                    .start(() -> {
-                        try {
-                            task.run();
-                        } finally {
-                            turns.release();
-                        }
-                    });
-            return task.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException late) {
-            String doing = talk.doing();
-            talk.abandon();
-            LOG.debug("gave up a call target={} doing=\"{}\"", target, doing);
-            return new PcpOutcome.TimedOut<>(doing, limit);
-        } catch (InterruptedException stopped) {
-            talk.abandon();
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            return new PcpOutcome.Unreachable<>("interrupted while " + talk.doing());
-        } catch (ExecutionException bug) {
-            throw new IllegalStateException("a PCP call failed while " + talk.doing(), bug);
+            return giveUp(talk);
         }
+        Task<PcpOutcome<T>> call =
+                Task.startOnPlatformThread(
+                        "pcp-call",
+                        () -> {
+                            try {
+                                return converse(talk, steps);
+                            } finally {
+                                turns.release();
+                            }
+                        });
+        return call.await(time.remaining()).orElseGet(() -> giveUp(talk));
+    }
+
+    private <T> PcpOutcome<T> giveUp(PcpConversation talk) {
+        String doing = talk.doing();
+        talk.abandon();
+        if (Thread.currentThread().isInterrupted()) {
+            return new PcpOutcome.Unreachable<>("interrupted while " + doing);
+        }
+        LOG.debug("gave up a call target={} doing=\"{}\"", target, doing);
+        return new PcpOutcome.TimedOut<>(doing, limit);
     }
 
     /// The whole call, on its own thread.

@@ -20,6 +20,7 @@ class ArchitectureTest {
                     .resideInAnyPackage(
                             "org.pgwatchdog.bridge.health",
                             "org.pgwatchdog.bridge.engine",
+                            "org.pgwatchdog.command.time",
                             "org.pgwatchdog.session",
                             "java.lang..",
                             "java.time..",

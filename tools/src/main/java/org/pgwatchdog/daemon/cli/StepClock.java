@@ -2,11 +2,13 @@ package org.pgwatchdog.daemon.cli;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.aws.AwsProblem;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.StepReport;
@@ -22,24 +24,15 @@ final class StepClock {
     /// threw an exception.
     static StepReport within(Duration limit, Supplier<StepReport> step)
             throws InterruptedException {
-        var answer = new CompletableFuture<StepReport>();
-        Thread.ofVirtual()
-                .name("step")
-                .start(() -> {
-                    try {
-                        answer.complete(step.get());
-                    } catch (RuntimeException | Error fault) {
-                        answer.completeExceptionally(fault);
-                    }
-                });
         try {
-            return answer.get(limit.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException _) {
+Optional<StepReport> report = Task.start("step", step).await(limit.plus(GRACE));
+if (Thread.interrupted()) { throw new InterruptedException(); }
+if (report.isPresent()) { return report.get(); }
             return failed(
                     Code.TIMEOUT,
                     "Timeout occurred: no end within " + limit.plus(GRACE).toMillis() + " ms",
                     "check the route to the endpoints (NAT, VPC endpoint, proxy), or raise --timeout");
-        } catch (ExecutionException broken) {
+        } catch (IllegalStateException broken) {
             return failed(
                     Code.INTERNAL,
                     "Internal error: " + broken.getCause(),

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Waits;
 
 /// The directory with the demonstration's files. Each run creates a new one and removes it at the end, so that runs
 /// cannot disturb each other.
@@ -79,10 +81,7 @@ final class DemoDirectory implements AutoCloseable {
                     throw new IOException(path + " could not be removed: " + stuck, stuck);
                 }
             }
-            try {
-                Thread.sleep(REMOVAL_PAUSE_MILLIS);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
+            if (!Waits.sleep(Duration.ofMillis(REMOVAL_PAUSE_MILLIS))) {
                 throw new IOException(path + " was not removed");
             }
         }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 
 /// What the acts of the demonstration share: the cluster, the screen, and waiting for the one while telling the other.
@@ -105,9 +106,9 @@ record DemoStage(PrintStream out, DemoCluster cluster) {
     /// @param meanwhile is shown every few seconds
     <T> T await(Duration limit, String otherwise, String meanwhile, Supplier<Optional<T>> look)
             throws IOException, InterruptedException {
-        long end = System.nanoTime() + limit.toNanos();
+        var time = new TimeLimit(limit);
         try (var _ = new ProgressLines(out, meanwhile)) {
-            while (System.nanoTime() < end) {
+            while (!time.spent()) {
                 Optional<T> found = look.get();
                 if (found.isPresent()) {
                     return found.get();

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.Region;
 import org.pgwatchdog.vip.VipLease;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
@@ -142,7 +143,8 @@ public final class AwsSteps implements AutoCloseable {
                     }
                     vip.elasticIp().ifPresent(_ -> looks.add(ElasticIpSteps::status));
                     vip.route53().ifPresent(_ -> looks.add(RecordSteps::status));
-                    return ParallelCalls.each(looks, looks.size(), look -> look.apply(vip, scene))
+                    return Task.each(
+                                    "aws-part", looks, looks.size(), look -> look.apply(vip, scene))
                             .stream()
                             .reduce(new StepReport(List.of(), List.of()), StepReport::and);
                 });

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.CallFigure;
 import org.pgwatchdog.vip.LeftOvers;
 import org.pgwatchdog.vip.OneAtATime;
@@ -190,7 +191,8 @@ public final class AwsVirtualIp implements VirtualIp {
         return switch (ready(deadline)) {
             case ApiResult.Failed<AwsNode>(var fault) -> List.of(AwsProblem.of(fault).text());
             case ApiResult.Done<AwsNode>(var node) ->
-                    ParallelCalls.each(
+                    Task.each(
+                                    "aws-part",
                                     node.parts(),
                                     node.parts().size(),
                                     part -> part.prepare(node.place(), deadline))
@@ -244,7 +246,8 @@ public final class AwsVirtualIp implements VirtualIp {
     }
 
     private List<PartOutcome> led(AwsNode node, Deadline deadline, WritePermit mine) {
-        return ParallelCalls.each(
+        return Task.each(
+                "aws-part",
                 IntStream.range(0, node.parts().size()).boxed().toList(),
                 node.parts().size(),
                 i ->
@@ -285,7 +288,8 @@ public final class AwsVirtualIp implements VirtualIp {
                     case ApiResult.Failed<AwsNode>(var fault) ->
                             List.of("nothing told to AWS: " + AwsProblem.of(fault).text());
                     case ApiResult.Done<AwsNode>(var node) ->
-                            ParallelCalls.each(
+                            Task.each(
+                                    "aws-part",
                                     node.parts(),
                                     node.parts().size(),
                                     part -> released(part, node.place(), deadline));

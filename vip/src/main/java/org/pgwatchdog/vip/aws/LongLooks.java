@@ -6,9 +6,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.drift.Sighting;
 
 /// Looks where AWS leads when it does not answer the changes of an acquire in time. A service that takes ten seconds
@@ -39,36 +38,21 @@ final class LongLooks {
     /// @param eyes a part with the same settings that waits long for each answer
     PartOutcome acquire(
             AwsPart part, AwsPart eyes, Place here, Deadline deadline, WritePermit permit) {
-        var change = new CompletableFuture<PartOutcome>();
-        Thread changing =
-                Thread.ofVirtual()
-                        .name("aws-change-" + part.method())
-                        .start(() -> {
-                            try {
-                                change.complete(part.acquire(here, deadline, permit));
-                            } catch (RuntimeException | Error fault) {
-                                change.completeExceptionally(fault);
-                            }
-                        });
-        try {
-            Look before = looks.get(part.method());
-            if (before == null) {
-                return awaited(change, eyes, here);
+        Task<PartOutcome> change =
+                Task.start(
+                        "aws-change-" + part.method(), () -> part.acquire(here, deadline, permit));
+        Look before = looks.get(part.method());
+        if (before == null) {
+            // What this look finds may be older than the change, so it counts only for the next
+            // attempt.
+            if (change.await(patience).isEmpty() && !Thread.currentThread().isInterrupted()) {
+                var _ = looks.computeIfAbsent(eyes.method(), _ -> begin(eyes, here));
             }
-            var _ = CompletableFuture.anyOf(change, before.found()).get();
-            if (before.found().isDone() && permit.getAsBoolean()) {
-                changing.interrupt();
-                forget(part.method());
-                return before.found().join();
-            }
-        } catch (InterruptedException _) {
-            changing.interrupt();
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException broken) {
-            throw new IllegalStateException(part.method(), broken.getCause());
-        } finally {
+        } else if (isFoundInTime(before, change) && permit.getAsBoolean()) {
+            forget(part.method());
             // Two acquires of one part must not overlap.
-            joined(changing);
+            change.stop();
+            return before.found().join();
         }
         PartOutcome outcome = change.join();
         if (outcome.reached()) {
@@ -77,20 +61,17 @@ final class LongLooks {
         return outcome;
     }
 
-    /// Waits for the end of a first attempt. What a look finds meanwhile may be older than the change, so it counts only for
-    /// the next attempt.
-    private PartOutcome awaited(CompletableFuture<PartOutcome> change, AwsPart eyes, Place here)
-            throws InterruptedException, ExecutionException {
+    /// Waits for the look or the change, whichever ends first. False if the change broke, or this thread is interrupted.
+    private static boolean isFoundInTime(Look look, Task<PartOutcome> change) {
         try {
-            return change.get(patience.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException _) {
-            var _ = looks.computeIfAbsent(eyes.method(), _ -> begin(eyes, here));
+            var _ = CompletableFuture.anyOf(change.result(), look.found()).get();
+            return look.found().isDone();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException _) {
+            return false;
         }
-        PartOutcome outcome = change.get();
-        if (outcome.reached()) {
-            forget(eyes.method());
-        }
-        return outcome;
     }
 
     /// Ends all looks, because this node does not want the address any more.
@@ -141,21 +122,5 @@ final class LongLooks {
                             case Sighting.Unclear unclear -> unclear.finding().cause();
                         })
                 .collect(Collectors.joining("; ", "AWS answers late: ", ""));
-    }
-
-    private static void joined(Thread thread) {
-        boolean interrupted = false;
-        while (true) {
-            try {
-                thread.join();
-                break;
-            } catch (InterruptedException _) {
-                interrupted = true;
-                thread.interrupt();
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

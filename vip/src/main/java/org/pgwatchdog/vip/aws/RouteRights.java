@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.CallTerms;
@@ -42,7 +43,8 @@ final class RouteRights {
             Thread.ofVirtual().name("aws-rehearsal").start(clients::rehearse);
         }
         List<String> turn = turn(tables);
-        ParallelCalls.each(
+        Task.each(
+                "aws-part",
                 turn,
                 AwsLimits.DRY_RUNS_MAX,
                 table -> {

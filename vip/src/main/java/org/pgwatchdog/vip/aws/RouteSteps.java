@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.AwsSteps.Scene;
 import org.pgwatchdog.vip.aws.StepReport.Entry;
@@ -140,7 +141,7 @@ final class RouteSteps {
         return StepReport.after(
                 read(),
                 tables ->
-                        ParallelCalls.each(tables, AwsLimits.PARALLEL_TABLES_MAX, this::deleted)
+                        Task.each("aws-part", tables, AwsLimits.PARALLEL_TABLES_MAX, this::deleted)
                                 .stream()
                                 .reduce(new StepReport(List.of(), List.of()), StepReport::and));
     }

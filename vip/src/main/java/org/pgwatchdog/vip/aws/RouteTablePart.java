@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.FaultKind;
 import org.pgwatchdog.vip.aws.api.RouteTable;
@@ -98,7 +99,8 @@ final class RouteTablePart implements AwsPart {
             Deadline deadline,
             WritePermit permit,
             Map<String, TableOutcome> outcomes) {
-        ParallelCalls.each(
+        Task.each(
+                        "aws-part",
                         List.copyOf(tables),
                         AwsLimits.PARALLEL_TABLES_MAX,
                         table -> watch.point(table, here, changes, deadline, permit))
@@ -197,7 +199,8 @@ final class RouteTablePart implements AwsPart {
             return PartOutcome.done("no route leads here any more");
         }
         List<Optional<AwsProblem>> results =
-                ParallelCalls.each(
+                Task.each(
+                        "aws-part",
                         ours,
                         AwsLimits.PARALLEL_TABLES_MAX,
                         table -> routes.release(caller.until(deadline), table));

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.RouteTable;
 import org.pgwatchdog.vip.drift.Mended;
@@ -54,8 +55,8 @@ final class RouteWatch {
 
     /// Reads the tables one by one, because a common call fails for all of them if one id does not exist.
     List<Sighting> oneByOne(List<String> tables, Place here, Deadline deadline) {
-        return ParallelCalls.each(
-                tables, AwsLimits.PARALLEL_TABLES_MAX, id -> alone(id, here, deadline));
+        return Task.each(
+                "aws-part", tables, AwsLimits.PARALLEL_TABLES_MAX, id -> alone(id, here, deadline));
     }
 
     private Sighting alone(String id, Place here, Deadline deadline) {

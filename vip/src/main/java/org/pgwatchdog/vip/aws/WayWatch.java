@@ -1,6 +1,7 @@
 package org.pgwatchdog.vip.aws;
 
 import java.time.Duration;
+import org.pgwatchdog.command.time.Waits;
 
 /// Finds out during an acquire whether this host has lost its way to AWS: the changes are late, and not even a
 /// connection can be opened. Another node may then do better. Tells that at most once; the acquire goes on. Ends when
@@ -12,19 +13,14 @@ final class WayWatch implements AutoCloseable {
     /// long `aws_api_timeout` is for slow answers
     /// @param lost told that the way is lost, on another thread
     WayWatch(AwsClients clients, Duration patience, Runnable lost) {
+        Duration first =
+                patience.compareTo(AwsLimits.CONNECT_MAX) < 0 ? patience : AwsLimits.CONNECT_MAX;
         this.thread =
                 Thread.ofVirtual()
                         .name("aws-way")
                         .start(() -> {
-                            try {
-                                Thread.sleep(
-                                        patience.compareTo(AwsLimits.CONNECT_MAX) < 0
-                                                ? patience
-                                                : AwsLimits.CONNECT_MAX);
-                            } catch (InterruptedException _) {
-                                return;
-                            }
-                            if (clients.isOutOfReach(AwsLimits.CONNECT_MAX)
+                            if (Waits.sleep(first)
+                                    && clients.isOutOfReach(AwsLimits.CONNECT_MAX)
                                     && !Thread.currentThread().isInterrupted()) {
                                 lost.run();
                             }

@@ -2,12 +2,9 @@ package org.pgwatchdog.vip.dns;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Task;
 
 /// Resolves one name repeatedly in the background, because a lookup may hang for as long as the resolver likes. At most
 /// one lookup runs at a time. Thread-safe; only [#once] blocks.
@@ -34,21 +31,13 @@ public final class BackgroundLookup {
     ///
     /// @param ipv6 whether to look for IPv6 addresses instead of IPv4
     public static Resolved once(NameLookup lookup, String name, boolean ipv6, Duration limit) {
-        var answer = new CompletableFuture<Resolved>();
-        Thread.ofPlatform()
-                .daemon()
-                .name("name-lookup")
-                .start(() -> answer.complete(lookup.resolve(name, ipv6)));
-        try {
-            return answer.get(Math.max(1, limit.toMillis()), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException _) {
-            return new Resolved.Failed("no answer within " + limit.toMillis() + " ms");
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return new Resolved.Failed("interrupted");
-        } catch (ExecutionException impossible) {
-            throw new IllegalStateException("resolving " + name, impossible);
-        }
+        return Task.startOnPlatformThread("name-lookup", () -> lookup.resolve(name, ipv6))
+                .await(limit)
+                .orElseGet(() ->
+                        new Resolved.Failed(
+                                Thread.currentThread().isInterrupted()
+                                        ? "interrupted"
+                                        : "no answer within " + limit.toMillis() + " ms"));
     }
 
     /// The name of the resolver, for messages.

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
 import org.pgwatchdog.daemon.doctor.check.Fact;
 import org.pgwatchdog.vip.TimeBudget;
@@ -30,6 +31,9 @@ import org.pgwatchdog.vip.aws.imds.InstanceMetadata;
 final class AwsScene implements AwsCalls, AutoCloseable {
     /// The pause before a request to AWS is repeated after throttling or an error of AWS.
     private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(300);
+
+/// Maximum number of requests that one check makes at the same time.
+static final int REQUESTS_AT_ONCE_MAX = 25;
 
     private final AwsSubject subject;
     private final TimeBudget time;
@@ -216,13 +220,8 @@ final class AwsScene implements AwsCalls, AutoCloseable {
                 || fault.kind() == FaultKind.TIMED_OUT) {
             return first;
         }
-        try {
-            Thread.sleep(time.atMost(ASK_AGAIN_AFTER));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return first;
-        }
-        return left().isZero() ? first : call.apply(terms(limit));
+        boolean waited = Waits.sleep(time.atMost(ASK_AGAIN_AFTER));
+return !waited || left().isZero() ? first : call.apply(terms(limit));
     }
 
     private CallTerms terms(Duration limit) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.vip.aws.AwsCalls;
 import org.pgwatchdog.vip.aws.AwsVipSettings;
@@ -115,7 +116,7 @@ record RightsCheck(AwsScene scene, Refusals refusals, Optional<RouteTableChecks>
         Map<String, List<String>> allowed = new LinkedHashMap<>();
         var findings = new ArrayList<CheckFinding>();
         List<ApiResult<?>> answers =
-                ParallelLookups.each(probes, probe -> probe.call().apply(scene.dryRun()));
+                Task.each("doctor-right", probes, AwsScene.REQUESTS_AT_ONCE_MAX, probe -> probe.call().apply(scene.dryRun()));
         for (int i = 0; i < probes.size(); i++) {
             Probe probe = probes.get(i);
             switch (answers.get(i)) {

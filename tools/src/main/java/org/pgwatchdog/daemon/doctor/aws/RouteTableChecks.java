@@ -7,6 +7,7 @@ import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.Fact;
 import org.pgwatchdog.vip.aws.AwsProblem;
@@ -148,7 +149,7 @@ final class RouteTableChecks {
     private Tables readEach(List<String> ids) {
         var found = new ArrayList<RouteTable>();
         var faults = new ArrayList<ApiFault>();
-        for (var answer : ParallelLookups.each(ids, id -> routes.look(scene, id))) {
+        for (var answer : Task.each("doctor-table", ids, AwsScene.REQUESTS_AT_ONCE_MAX, id -> routes.look(scene, id))) {
             switch (answer) {
                 case ApiResult.Done<List<RouteTable>>(var one) -> found.addAll(one);
                 case ApiResult.Failed<List<RouteTable>>(var fault) -> faults.add(fault);

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.TimeBudget;
 import org.pgwatchdog.vip.aws.AwsProblem;
 
@@ -18,42 +19,18 @@ public final class CheckRun {
     /// that throws an exception or is late gets a finding that says so.
     public static List<CheckFinding> of(List<Check> checks, TimeBudget time)
             throws InterruptedException {
-        var running = new ArrayList<Running>();
-        for (Check check : checks) {
-            running.add(start(check, time));
-        }
-        var findings = new ArrayList<CheckFinding>();
-        try {
-            for (Running one : running) {
-                findings.addAll(one.await(time));
-            }
-        } finally {
-            running.forEach(one -> one.thread().interrupt());
-        }
-        return findings;
-    }
+        List<Task<List<CheckFinding>>> running = checks.stream().map(check -> Task.start("doctor-" + check.id(), () -> looked(check, time))).toList();
+var findings = new ArrayList<CheckFinding>();
+try {
+for (int i = 0; i < checks.size(); i++) {
+Check check = checks.get(i);
+findings.addAll(running.get(i).await(time.remaining()).orElseGet(() -> late(check, time.limit())));
+}
+} finally { running.forEach(Task::interrupt); }
+if (Thread.interrupted()) { throw new InterruptedException(); }
+return findings; }
 
-    private record Running(
-            Check check, Thread thread, CompletableFuture<List<CheckFinding>> findings) {
-        List<CheckFinding> await(TimeBudget time) throws InterruptedException {
-            try {
-                return findings.get(time.remaining().toNanos(), TimeUnit.NANOSECONDS);
-            } catch (TimeoutException _) {
-                return late(check, time.limit());
-            } catch (ExecutionException broken) {
-                throw new IllegalStateException(check.id(), broken.getCause());
-            }
-        }
-    }
 
-    private static Running start(Check check, TimeBudget time) {
-        var findings = new CompletableFuture<List<CheckFinding>>();
-        Thread thread =
-                Thread.ofVirtual()
-                        .name("doctor-" + check.id())
-                        .start(() -> findings.complete(looked(check, time)));
-        return new Running(check, thread, findings);
-    }
 
     private static List<CheckFinding> looked(Check check, TimeBudget time) {
         long start = System.nanoTime();

@@ -1,20 +1,25 @@
 package org.pgwatchdog.daemon.doctor.check;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Task;
 
 /// A value that several checks need. The first check that asks for it determines it; the others wait. Thread-safe.
 ///
 /// @param <T> the type of the value
 public final class Fact<T> {
-    private final Supplier<T> source;
-    private final AtomicBoolean begun = new AtomicBoolean();
-    private final CompletableFuture<T> known = new CompletableFuture<>();
+    /// Longer than any run.
+private static final Duration PATIENCE = Duration.ofDays(1);
+
+private final Supplier<T> source;
+    private @Nullable Task<T> finding;
 
     /// @param source determines the value; must end within the time limit of the run
     public Fact(Supplier<T> source) {
@@ -24,44 +29,17 @@ public final class Fact<T> {
     /// Returns the value.
     ///
     /// @throws IllegalStateException if the source threw an exception or the calling thread was interrupted
-    public T get() {
-        begin();
-        try {
-            return known.get();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted");
-        } catch (ExecutionException broken) {
-            throw new IllegalStateException(broken.getCause());
-        }
-    }
+    public T get() { return await(PATIENCE).orElseThrow(); }
 
     /// Returns the value, or the result of `otherwise` if it is not known in time.
-    public T get(Duration limit, Supplier<T> otherwise) {
-        begin();
-        try {
-            return known.get(Math.max(0, limit.toNanos()), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException _) {
-            return otherwise.get();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted");
-        } catch (ExecutionException broken) {
-            throw new IllegalStateException(broken.getCause());
-        }
-    }
+    public T get(Duration limit, Supplier<T> otherwise) { return await(limit).orElseGet(otherwise); }
 
-    private void begin() {
-        if (begun.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("doctor-fact").start(this::find);
-        }
-    }
+    private Optional<T> await(Duration limit) {
+Optional<T> value = finding().await(limit);
+if (value.isEmpty() && Thread.currentThread().isInterrupted()) { throw new IllegalStateException("interrupted"); }
+return value; }
 
-    private void find() {
-        try {
-            known.complete(source.get());
-        } catch (RuntimeException | Error broken) {
-            known.completeExceptionally(broken);
-        }
-    }
+    private synchronized Task<T> finding() {
+if (finding == null) { finding = Task.start("doctor-fact", source); }
+return finding; }
 }

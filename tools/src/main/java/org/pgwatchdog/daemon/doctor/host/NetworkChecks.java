@@ -17,6 +17,7 @@ import org.pgwatchdog.bridge.conf.Endpoint;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.Partition.Target;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.PartitionAction;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
@@ -195,10 +196,6 @@ record NetworkChecks(WatchdogSettings settings) {
 
     private static <T> List<CheckFinding> sideBySide(
             List<T> things, Function<T, CheckFinding> look) {
-        List<Future<CheckFinding>> running;
-        try (var workers = Executors.newVirtualThreadPerTaskExecutor()) {
-            running = things.stream().map(one -> workers.submit(() -> look.apply(one))).toList();
-        }
-        return running.stream().map(Future::resultNow).toList();
+        return Task.each("doctor-network", things, things.size(), look);
     }
 }

@@ -3,6 +3,7 @@ package org.pgwatchdog.vip.aws.iam;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.imds.InstanceMetadata;
 
@@ -23,14 +24,14 @@ public final class InstanceAccount {
     /// @param imds another address of the metadata
     public static Network network(Optional<URI> imds, Duration limit) {
         var metadata = new InstanceMetadata(imds.orElse(InstanceMetadata.ADDRESS));
-        long end = System.nanoTime() + limit.toNanos();
+        var time = new TimeLimit(limit);
         ApiResult<Network> found =
-                metadata.text("mac", left(end))
+                metadata.text("mac", time.remaining())
                         .map(mac -> "network/interfaces/macs/" + mac)
                         .then(at ->
-                                metadata.text(at + "/vpc-id", left(end))
+                                metadata.text(at + "/vpc-id", time.remaining())
                                         .then(vpc ->
-                                                metadata.text(at + "/subnet-id", left(end))
+                                                metadata.text(at + "/subnet-id", time.remaining())
                                                         .map(subnet -> new Network(vpc, subnet))));
         return switch (found) {
             case ApiResult.Done<Network>(var network) -> network;
@@ -44,22 +45,19 @@ public final class InstanceAccount {
     /// @return empty if this is no instance, or the metadata cannot be read
     public static Optional<Arns> find(Optional<URI> imds, Duration limit) {
         var metadata = new InstanceMetadata(imds.orElse(InstanceMetadata.ADDRESS));
-        long end = System.nanoTime() + limit.toNanos();
+        var time = new TimeLimit(limit);
         ApiResult<Arns> found =
-                metadata.text("mac", left(end))
+                metadata.text("mac", time.remaining())
                         .then(mac ->
                                 metadata.text(
-                                        "network/interfaces/macs/" + mac + "/owner-id", left(end)))
+                                        "network/interfaces/macs/" + mac + "/owner-id",
+                                        time.remaining()))
                         .then(account ->
-                                metadata.text("placement/region", left(end))
+                                metadata.text("placement/region", time.remaining())
                                         .map(region -> new Arns(region, account)));
         return switch (found) {
             case ApiResult.Done<Arns>(var arns) -> Optional.of(arns);
             case ApiResult.Failed<Arns> _ -> Optional.empty();
         };
-    }
-
-    private static Duration left(long end) {
-        return Duration.ofNanos(Math.max(0, end - System.nanoTime()));
     }
 }

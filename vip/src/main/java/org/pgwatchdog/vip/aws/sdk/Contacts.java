@@ -6,11 +6,11 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.command.time.Waits;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
@@ -42,46 +42,26 @@ final class Contacts implements ExecutionInterceptor {
 
     /// The attempts have a thread of their own, because a name lookup knows no limit.
     private static boolean isOutOfReach(InetSocketAddress service, Duration limit) {
-        long end = System.nanoTime() + limit.toNanos();
-        var lost = new CompletableFuture<Boolean>();
-        Thread trying =
-                Thread.ofVirtual()
-                        .name("aws-connect")
-                        .start(() -> lost.complete(!connects(service, end)));
-        lost.completeOnTimeout(true, limit.toNanos(), TimeUnit.NANOSECONDS);
-        try {
-            return lost.get();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return false;
-        } catch (ExecutionException broken) {
-            throw new IllegalStateException(service.toString(), broken.getCause());
-        } finally {
-            trying.interrupt();
-        }
+        var time = new TimeLimit(limit);
+        // One refusal may only mean that something restarts.
+        Task<Boolean> trying =
+                Task.start(
+                        "aws-connect",
+                        () -> Waits.until(limit, PAUSE, () -> connects(service, time)));
+        boolean reached = trying.await(limit).orElse(false);
+        trying.interrupt();
+        return !reached && !Thread.currentThread().isInterrupted();
     }
 
-    /// Tries until a connection opens or the time is up: one refusal may only mean that something restarts.
-    private static boolean connects(InetSocketAddress service, long end) {
-        while (true) {
-            long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
-            if (left <= 0) {
-                return false;
-            }
-            try (var socket = new Socket()) {
-                InetAddress address = InetAddress.getByName(service.getHostString());
-                socket.connect(
-                        new InetSocketAddress(address, service.getPort()), Math.toIntExact(left));
-                return true;
-            } catch (IOException _) {
-                // Not now.
-            }
-            try {
-                Thread.sleep(PAUSE);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                return false;
-            }
+    private static boolean connects(InetSocketAddress service, TimeLimit time) {
+        try (var socket = new Socket()) {
+            InetAddress address = InetAddress.getByName(service.getHostString());
+            socket.connect(
+                    new InetSocketAddress(address, service.getPort()),
+                    Math.toIntExact(time.asTimeout().toMillis()));
+            return true;
+        } catch (IOException _) {
+            return false;
         }
     }
 }

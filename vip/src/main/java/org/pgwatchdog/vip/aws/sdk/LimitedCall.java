@@ -1,12 +1,11 @@
 package org.pgwatchdog.vip.aws.sdk;
 
 import java.io.UncheckedIOException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.CallTerms;
@@ -26,47 +25,31 @@ record LimitedCall(Credentials credentials) {
             String target,
             CallTerms terms,
             Function<AwsRequestOverrideConfiguration, T> call) {
-        long end = System.nanoTime() + terms.limit().toNanos();
+        var time = new TimeLimit(terms.limit());
         AwsRequestOverrideConfiguration override =
                 AwsRequestOverrideConfiguration.builder()
                         .putExecutionAttribute(
                                 PermitInterceptor.PERMIT,
-                                () -> System.nanoTime() - end < 0 && terms.permit().getAsBoolean())
+                                () -> !time.spent() && terms.permit().getAsBoolean())
                         .build();
         return await(name, target, terms, () -> attempt(name, target, override, call));
     }
 
     private static <T> ApiResult<T> await(
             String name, String target, CallTerms terms, Supplier<ApiResult<T>> attempt) {
-        var answer = new CompletableFuture<ApiResult<T>>();
-        Thread worker =
-                Thread.ofVirtual()
-                        .name("aws-" + name)
-                        .start(() -> {
-                            try {
-                                answer.complete(attempt.get());
-                            } catch (RuntimeException | Error fault) {
-                                answer.completeExceptionally(fault);
-                            }
-                        });
-        try {
-            ApiResult<T> result =
-                    answer.get(Math.max(1, terms.limit().toNanos()), TimeUnit.NANOSECONDS);
-            return result instanceof ApiResult.Failed<T>(ApiFault fault)
-                            && fault.kind() == FaultKind.WITHHELD
-                            && terms.permit().getAsBoolean()
-                    ? tooLate(name, target, terms)
-                    : result;
-        } catch (TimeoutException _) {
-            worker.interrupt();
-            return tooLate(name, target, terms);
-        } catch (InterruptedException _) {
-            worker.interrupt();
-            Thread.currentThread().interrupt();
-            return timedOut(name, target, "interrupted");
-        } catch (ExecutionException broken) {
-            throw new IllegalStateException(name + " " + target, broken.getCause());
+        Task<ApiResult<T>> call = Task.start("aws-" + name, attempt);
+        Optional<ApiResult<T>> answer = call.await(terms.limit());
+        if (answer.isEmpty()) {
+            call.interrupt();
+            return Thread.currentThread().isInterrupted()
+                    ? timedOut(name, target, "interrupted")
+                    : tooLate(name, target, terms);
         }
+        return answer.get() instanceof ApiResult.Failed<T>(ApiFault fault)
+                        && fault.kind() == FaultKind.WITHHELD
+                        && terms.permit().getAsBoolean()
+                ? tooLate(name, target, terms)
+                : answer.get();
     }
 
     private <T> ApiResult<T> attempt(

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.vip.aws.AwsClients;
 import org.pgwatchdog.vip.aws.AwsLimits;
 import org.pgwatchdog.vip.aws.api.ApiFault;
@@ -113,7 +114,7 @@ public final class SdkClients implements AwsClients {
 
     private void rehearse(SdkEc2 server) {
         var route = new RouteTarget("rtb-0", "192.0.2.1/32", "eni-0");
-        long end = System.nanoTime() + REHEARSAL_MAX.toNanos();
+        var time = new TimeLimit(REHEARSAL_MAX);
         for (int i = 0; i < REHEARSALS; i++) {
             CallTerms terms = CallTerms.within(settings.callLimit());
             ApiResult<Unit> answer =
@@ -123,7 +124,7 @@ public final class SdkClients implements AwsClients {
                 LOG.info("the calls of a takeover were not rehearsed: error={}", fault.text());
                 return;
             }
-            if (System.nanoTime() - end >= 0 || Thread.currentThread().isInterrupted()) {
+            if (time.spent() || Thread.currentThread().isInterrupted()) {
                 return;
             }
         }
