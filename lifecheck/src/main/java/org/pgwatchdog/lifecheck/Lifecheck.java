@@ -227,7 +227,9 @@ public final class Lifecheck implements AutoCloseable {
     @Override
     public void close() {
         loop.stop();
-        if (Waits.outlasts(thread, LifecheckLimits.CLOSE_MAX)) { LOG.warn("the life check's thread does not end"); }
+        if (Waits.outlasts(thread, LifecheckLimits.CLOSE_MAX)) {
+            LOG.warn("the life check's thread does not end");
+        }
         if (sender != null) {
             sender.close();
         }
@@ -241,7 +243,6 @@ public final class Lifecheck implements AutoCloseable {
         watches.forEach(Watch::close);
         workers.shutdownNow();
     }
-
 
     /// Cancels probes that exceed their time limit.
     private record Overdue(ProbeExecutor probeExecutor) implements Watch {

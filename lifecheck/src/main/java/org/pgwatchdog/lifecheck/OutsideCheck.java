@@ -10,7 +10,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.command.time.TimeLimit;
@@ -37,7 +36,8 @@ public final class OutsideCheck implements AutoCloseable {
             Executors.newThreadPerTaskExecutor(
                     Thread.ofPlatform().name("outside-", 0).daemon().factory());
     private TimeLimit period = new TimeLimit(Duration.ZERO);
-private final PeriodicWatch watch = new PeriodicWatch("outside", this::round, () -> period.remaining());
+    private final PeriodicWatch watch =
+            new PeriodicWatch("outside", this::round, () -> period.remaining());
     private volatile boolean closed;
 
     public OutsideCheck(OutsideSettings settings, OutsideListener listener) {
@@ -62,15 +62,15 @@ private final PeriodicWatch watch = new PeriodicWatch("outside", this::round, ()
         workers.shutdownNow();
     }
 
-
-    private void round() { period = new TimeLimit(settings.period());
+    private void round() {
+        period = new TimeLimit(settings.period());
         try {
             OutsideTarget answered =
                     workers.invokeAny(questions, settings.period().toNanos(), TimeUnit.NANOSECONDS);
             judge(true, answered + " answers again");
         } catch (InterruptedException | RejectedExecutionException _) {
-watch.close();
-} catch (ExecutionException | TimeoutException _) {
+            watch.close();
+        } catch (ExecutionException | TimeoutException _) {
             if (questions.stream().anyMatch(question -> question.undecided)) {
                 LOG.warn(
                         "np_targets cannot be asked: {}",

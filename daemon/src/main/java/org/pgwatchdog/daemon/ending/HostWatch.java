@@ -40,10 +40,9 @@ public final class HostWatch implements AutoCloseable {
     private int unanswered;
     private String toldId = "";
     private String toldText = "";
-private Duration nextPause = USUAL;
-private final PeriodicWatch watch =
+    private Duration nextPause = USUAL;
+    private final PeriodicWatch watch =
             new PeriodicWatch("host-watch", this::beat, () -> nextPause).atEnd(this::stopped);
-    
 
     /// What the class needs from its node.
     ///

@@ -65,9 +65,10 @@ public final class SilentHosts implements AutoCloseable {
     private final BiPredicate<Backend, Question> answers;
     private final Listener listener;
     private int looks;
-private volatile boolean everywhere;
-private Duration nextPause = PERIOD;
-private final PeriodicWatch watch = new PeriodicWatch("silent-hosts", this::beat, () -> nextPause);
+    private volatile boolean everywhere;
+    private Duration nextPause = PERIOD;
+    private final PeriodicWatch watch =
+            new PeriodicWatch("silent-hosts", this::beat, () -> nextPause);
 
     /// What the host of a backend is asked.
     enum Question {

@@ -6,9 +6,34 @@ import java.util.TreeSet;
 import org.pgwatchdog.bridge.conf.BridgeSettings.Backend;
 import org.pgwatchdog.bridge.conf.BridgeSettings.HealthCheck;
 import org.pgwatchdog.bridge.conf.BridgeSettings.Login;
+import org.pgwatchdog.bridge.conf.Parameter.Index;
 
-/// Builds the backends, each with its health check.
+/// Defines, reads and checks the parameters of the backends and of their health checks.
 final class BackendSection {
+    /// The parameters of Pgpool-II.
+    static final List<Parameter> NATIVE =
+            List.of(
+                    Parameter.text("backend_hostname", "").indexed(Index.REQUIRED),
+                    Parameter.port("backend_port", 0).indexed(Index.REQUIRED),
+                    Parameter.of("backend_weight", new Kind.Real(1e8), "1").indexed(Index.REQUIRED),
+                    Parameter.text("backend_data_directory", "").indexed(Index.REQUIRED),
+                    Parameter.text("backend_application_name", "").indexed(Index.REQUIRED),
+                    Parameter.of(
+                                    "backend_flag",
+                                    new Kind.Text(
+                                            text -> BackendFlag.parse(text).isPresent(),
+                                            BackendFlag.VALID),
+                                    "ALLOW_TO_FAILOVER")
+                            .indexed(Index.REQUIRED),
+                    Parameter.seconds("health_check_period", "0s").indexed(Index.OPTIONAL),
+                    Parameter.seconds("health_check_timeout", "20s").indexed(Index.OPTIONAL),
+                    Parameter.text("health_check_user", "nobody").indexed(Index.OPTIONAL),
+                    Parameter.text("health_check_password", "").hidden().indexed(Index.OPTIONAL),
+                    Parameter.text("health_check_database", "postgres").indexed(Index.OPTIONAL),
+                    Parameter.whole("health_check_max_retries", 0, 0).indexed(Index.OPTIONAL),
+                    Parameter.seconds("health_check_retry_delay", "1s").indexed(Index.OPTIONAL),
+                    Parameter.milliseconds("connect_timeout", "10000ms").indexed(Index.OPTIONAL));
+
     private final ConfigValues configValues;
 
     BackendSection(ConfigValues configValues) {

@@ -1,6 +1,7 @@
 package org.pgwatchdog.bridge.conf;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -12,7 +13,7 @@ import org.pgwatchdog.bridge.conf.BridgeSettings.Login;
 import org.pgwatchdog.bridge.conf.BridgeSettings.Mode;
 import org.pgwatchdog.bridge.conf.BridgeSettings.ReplicationCheck;
 
-/// Builds the settings of the bridge and checks whether they suffice for its mode.
+/// Defines and reads the parameters of the bridge, and checks whether they suffice for its mode.
 final class BridgeSection {
     private static final String PCP_CONF = "pcp.conf";
 
@@ -26,6 +27,59 @@ final class BridgeSection {
     private static final String FOLLOWS_PRIMARY = "leader_follows_primary";
     private static final String RECOVERY_BEGIN = "bridge_recovery_begin_command";
     private static final String RECOVERY_END = "bridge_recovery_end_command";
+
+    /// The parameters of Pgpool-II.
+    static final List<Parameter> NATIVE =
+            List.of(
+                    Parameter.port("pcp_port", 9898),
+                    Parameter.text("failover_command", ""),
+                    Parameter.text("failback_command", ""),
+                    Parameter.text("follow_primary_command", ""),
+                    Parameter.seconds("search_primary_node_timeout", "5min"),
+                    Parameter.flag("failover_on_backend_error", true),
+                    Parameter.flag("failover_on_backend_shutdown", false),
+                    Parameter.flag("detach_false_primary", false),
+                    Parameter.flag("auto_failback", false),
+                    Parameter.seconds("auto_failback_interval", "1min"),
+                    Parameter.seconds("sr_check_period", "10s"),
+                    Parameter.text("sr_check_user", "nobody"),
+                    Parameter.text("sr_check_password", "").hidden(),
+                    Parameter.text("sr_check_database", "postgres"),
+                    Parameter.bytes("delay_threshold", 0),
+                    Parameter.milliseconds("delay_threshold_by_time", "0ms"),
+                    Parameter.choice(
+                            "backend_clustering_mode",
+                            "streaming_replication",
+                            "native_replication",
+                            "logical_replication",
+                            "raw",
+                            "snapshot_isolation",
+                            "slony"),
+                    Parameter.seconds("recovery_timeout", "90s").appliedByReload());
+
+    /// The parameters that only pgwatchdog has.
+    static final List<Parameter> OWN =
+            List.of(
+                    Parameter.choice("bridge_mode", "relay", "off", "managed"),
+                    Parameter.flag(FOLLOWS_PRIMARY, false).appliedByReload(),
+                    Parameter.flag(FENCING, false),
+                    Parameter.shaped(
+                            "bridge_pcp_host", BridgeSection::isPcpHost, "a host or directory"),
+                    Parameter.text("bridge_pcp_user", ""),
+                    Parameter.text("bridge_pcp_passfile", ""),
+                    Parameter.shaped(
+                            "bridge_pcp_listen",
+                            text -> Validators.endpoint(text).isPresent(),
+                            "host:port"),
+                    bridgeLimit("bridge_command_timeout", "1min"),
+                    bridgeLimit("bridge_follow_primary_timeout", "30min"),
+                    Parameter.text(RECOVERY_BEGIN, ""),
+                    Parameter.text(RECOVERY_END, ""),
+                    Parameter.of(
+                            "bridge_poll_interval",
+                            new Kind.Time(
+                                    Duration.ofMillis(100), Duration.ofSeconds(10), "s", false),
+                            "1s"));
 
     private final ConfigValues configValues;
 
@@ -231,5 +285,15 @@ final class BridgeSection {
                         "a PostgreSQL user, such as 'nobody'");
             }
         }
+    }
+
+    /// Also accepts a directory, as natives do, for PCP's Unix-domain socket.
+    private static boolean isPcpHost(String text) {
+        return Validators.isHost(text) || text.startsWith("/");
+    }
+
+    private static Parameter bridgeLimit(String name, String value) {
+        return Parameter.of(
+                name, new Kind.Time(Duration.ofMillis(100), Duration.ofDays(1), "s", false), value);
     }
 }

@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.pgwatchdog.bridge.conf.Parameter.Index;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.PoolConfig;
 import org.pgwatchdog.core.model.VoteLifetime;
 import org.pgwatchdog.core.model.WatchdogConfig;
 
-/// Builds the settings of the core: the nodes, which of them is this one, and how the cluster decides.
+/// Defines, reads and checks the parameters of the core: the nodes, which of them is this one, and how the cluster decides.
 final class ClusterSection {
     /// The version that this build announces: the newest release whose protocol it speaks. Natives show it, cut to 9
     /// characters.
@@ -31,6 +32,39 @@ final class ClusterSection {
     private static final int PLACEHOLDER_PORT = 1024;
 
     private static final String PORT_VALID = "a port from 1024 to 65535";
+
+    /// The parameters of Pgpool-II.
+    static final List<Parameter> NATIVE =
+            List.of(
+                    Parameter.shaped(
+                                    "hostname",
+                                    Validators::isHost,
+                                    "a host name or address, at most 253 characters")
+                            .indexed(Index.REQUIRED),
+                    Parameter.port("wd_port", 0).indexed(Index.REQUIRED),
+                    Parameter.port("pgpool_port", 0).indexed(Index.REQUIRED),
+                    Parameter.shaped(
+                            "wd_listen_address", Validators::isListenAddress, "an address or '*'"),
+                    Parameter.port("wd_listen_port", 0),
+                    Parameter.whole("wd_priority", 0, 1),
+                    Parameter.flag("failover_when_quorum_exists", true),
+                    Parameter.flag("failover_require_consensus", true),
+                    Parameter.flag("allow_multiple_failover_requests_from_node", false),
+                    Parameter.flag("enable_consensus_with_half_votes", false),
+                    Parameter.flag("wd_remove_shutdown_nodes", false).appliedByReload(),
+                    Parameter.seconds("wd_lost_node_removal_timeout", "0s").appliedByReload(),
+                    Parameter.seconds("wd_no_show_node_removal_timeout", "0s").appliedByReload());
+
+    /// The parameters that only pgwatchdog has.
+    static final List<Parameter> OWN =
+            List.of(
+                    Parameter.choice("watchdog_protocol", "4", "3"),
+                    Parameter.flag("watchdog_minority_may_lead", false),
+                    Parameter.shaped(
+                            WitnessSettings.KEY,
+                            text -> WitnessSettings.parse(text, Optional.empty()).isPresent(),
+                            "s3://BUCKET/FOLDER, or the absolute path of a directory that both hosts mount"),
+                    Parameter.limitedTime("leader_deadtime", Duration.ofMillis(500), ""));
 
     private final ConfigValues configValues;
 

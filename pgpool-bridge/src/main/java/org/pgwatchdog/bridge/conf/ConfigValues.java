@@ -55,6 +55,11 @@ final class ConfigValues {
         return rejected.contains(key);
     }
 
+    /// Whether a parameter is empty, and not because its value was refused.
+    boolean isMissing(String name) {
+        return text(name).isEmpty() && !isRejected(name);
+    }
+
     /// The canonical text of a parameter, or its default.
     String text(String name) {
         return text(name, name);

@@ -1,9 +1,5 @@
 package org.pgwatchdog.bridge.conf;
 
-import static org.pgwatchdog.bridge.conf.ParameterTable.choice;
-import static org.pgwatchdog.bridge.conf.ParameterTable.flag;
-import static org.pgwatchdog.bridge.conf.ParameterTable.shaped;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,8 +29,8 @@ final class LegacyParameters {
     /// The parameters that `backend_clustering_mode` replaced in 4.2.
     static final List<Parameter> POOL =
             List.of(
-                    flag("master_slave_mode", false).afterRestart(),
-                    choice("master_slave_sub_mode", "slony", "stream", "logical").afterRestart());
+                    Parameter.flag("master_slave_mode", false),
+                    Parameter.choice("master_slave_sub_mode", "slony", "stream", "logical"));
 
     /// Parameters that were renamed without a change of meaning.
     static final Map<String, String> ALIASES =
@@ -110,21 +106,14 @@ final class LegacyParameters {
 
     /// A port without a lower limit, because natives accept privileged ports, too.
     private static Parameter anyPort(String name, int value) {
-        return new Parameter(
-                name,
-                Index.NONE,
-                new Kind.Whole(1, 65_535, value == 0),
-                Integer.toString(value),
-                false,
-                false);
+        return Parameter.of(name, new Kind.Whole(1, 65_535, value == 0), Integer.toString(value));
     }
 
     private static Parameter host(String name) {
-        return shaped(
-                        name,
-                        LegacyParameters::isHost,
-                        "a host name or address, at most " + HOST_LENGTH_MAX + " characters")
-                .afterRestart();
+        return Parameter.shaped(
+                name,
+                LegacyParameters::isHost,
+                "a host name or address, at most " + HOST_LENGTH_MAX + " characters");
     }
 
     private static boolean isHost(String text) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.bridge.conf.Parameter.Index;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.Heartbeat;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.Lifecheck;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.LifecheckMethod;
@@ -11,8 +12,43 @@ import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 
-/// Builds the settings of the life check and the paths of the heartbeat.
+/// Defines, reads and checks the parameters of the life check and the paths of the heartbeat.
 final class LifecheckSection {
+    /// The parameters of Pgpool-II.
+    static final List<Parameter> NATIVE =
+            List.of(
+                    Parameter.shaped(
+                            "trusted_servers",
+                            Validators.listOf(',', Validators::isHost),
+                            "hosts separated by commas"),
+                    Parameter.text("trusted_server_command", "ping -q -c3 %h").appliedByReload(),
+                    Parameter.choice("wd_lifecheck_method", "heartbeat", "query", "external"),
+                    Parameter.period("wd_interval", "10s"),
+                    Parameter.shaped(
+                                    "heartbeat_hostname",
+                                    Validators.listOf(';', Validators::isHost),
+                                    "host names or addresses separated by semicolons")
+                            .indexed(Index.REQUIRED),
+                    Parameter.port("heartbeat_port", 9694).indexed(Index.REQUIRED),
+                    Parameter.shaped(
+                                    "heartbeat_device",
+                                    Validators.listOf(';', Validators::isDevice),
+                                    "network devices separated by semicolons")
+                            .indexed(Index.REQUIRED),
+                    Parameter.shaped(
+                            "wd_heartbeat_listen_addresses",
+                            Validators.listOf(';', Validators::isListenAddress),
+                            "addresses separated by semicolons, or '*'"),
+                    Parameter.port("wd_heartbeat_listen_port", 0),
+                    Parameter.period("wd_heartbeat_keepalive", "2s"),
+                    Parameter.period("wd_heartbeat_deadtime", "30s"),
+                    Parameter.whole("wd_life_point", 1, 3),
+                    Parameter.text("wd_lifecheck_query", "SELECT 1"),
+                    Parameter.text("wd_lifecheck_dbname", "template1").appliedByReload(),
+                    Parameter.text("wd_lifecheck_user", "nobody").appliedByReload(),
+                    Parameter.text("wd_lifecheck_password", "").hidden().appliedByReload(),
+                    Parameter.text("pool_passwd", "pool_passwd"));
+
     private final ConfigValues configValues;
 
     LifecheckSection(ConfigValues configValues) {

@@ -18,7 +18,7 @@ import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.wire.auth.AuthMethod;
 import org.pgwatchdog.wire.auth.WatchdogKey;
 
-/// Builds the settings of this host: its pgpool, the bridge to it, the sockets, the log, and the cluster's key.
+/// Defines, reads and checks the parameters of this host: its pgpool, the sockets, the log, and the cluster's key.
 final class LocalSection {
     private static final String ACCEPTED = "wd_authkey_accepted";
 
@@ -27,6 +27,55 @@ final class LocalSection {
 
     /// Created by the package or the service (`StateDirectory=`); survives a restart of the host.
     private static final Path STATE = Path.of("/var/lib/pgwatchdog");
+
+    /// The parameters of Pgpool-II.
+    static final List<Parameter> NATIVE =
+            List.of(
+                    Parameter.text("wd_authkey", "").hidden(),
+                    directory("wd_ipc_socket_dir"),
+                    Parameter.text("listen_addresses", "localhost"),
+                    Parameter.port("port", 9999),
+                    Parameter.text("unix_socket_directories", ""),
+                    Parameter.text("pid_file_name", ""),
+                    Parameter.text("work_dir", ""));
+
+    /// The parameters that only pgwatchdog has.
+    static final List<Parameter> OWN =
+            List.of(
+                    Parameter.text(ACCEPTED, "").hidden().appliedByReload(),
+                    Parameter.choice("wd_auth_method", "hmac-sha256", "md5"),
+                    Parameter.flag("local_pgpool", true),
+                    directory("control_socket_dir"),
+                    directory("state_dir"),
+                    Parameter.shaped(
+                            "control_socket_group",
+                            text -> text.matches("[A-Za-z_][A-Za-z0-9_.-]*"),
+                            "the name of a group"),
+                    Parameter.of(
+                            "http_listen",
+                            new Kind.Text(
+                                    text -> text.isEmpty() || Validators.endpoint(text).isPresent(),
+                                    "host:port, or '' for off"),
+                            "127.0.0.1:9900"),
+                    Parameter.shaped(
+                            "leader_listen",
+                            text -> text.isEmpty() || Validators.endpoint(text).isPresent(),
+                            "host:port, or '' for off"),
+                    Parameter.choice("wd_log_format", "text", "json"),
+                    Parameter.choice("wd_log_level", "info", "error", "warn", "debug")
+                            .appliedByReload(),
+                    Parameter.text("on_event_command", ""),
+                    Parameter.matching(
+                            "on_event_codes",
+                            "[A-Za-z_]+(\\s*,\\s*[A-Za-z_]+)*",
+                            "codes as 'pgwatchdog events' names them, separated by commas, or 'all'"),
+                    Parameter.shaped(
+                                    "np_targets",
+                                    text -> NetworkTargets.parse(text).isPresent(),
+                                    "ping:HOST or tcp:HOST:PORT, separated by commas, at most "
+                                            + NetworkTargets.TARGETS_MAX)
+                            .appliedByReload(),
+                    Parameter.choice("np_action", "warn", "step-down").appliedByReload());
 
     private final ConfigValues configValues;
 
@@ -137,5 +186,9 @@ final class LocalSection {
 
     private Path socketDirectory() {
         return configValues.path("wd_ipc_socket_dir", ConfigValues.socketDirectory());
+    }
+
+    private static Parameter directory(String name) {
+        return Parameter.shaped(name, text -> text.startsWith("/"), "an absolute directory");
     }
 }

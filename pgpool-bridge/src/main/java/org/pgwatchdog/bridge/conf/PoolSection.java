@@ -9,9 +9,45 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.PoolConfig;
 import org.pgwatchdog.wire.peer.PoolConfigKeys;
 
-/// Builds the pgpool settings that a node sends to its leader. A native leader gets the same values as its own parser
-/// would read from the same file (protocol v4, 17.4).
+/// Defines and reads the parameters of pgpool that a node sends to its leader. A native leader gets the same values as
+/// its own parser would read from the same file (protocol v4, 17.4).
 final class PoolSection {
+    /// The parameters that are read only for the leader, which compares them.
+    static final List<Parameter> NATIVE =
+            List.of(
+                    Parameter.whole("num_init_children", 1, 32).appliedByReload(),
+                    Parameter.whole("listen_backlog_multiplier", 1, 2).appliedByReload(),
+                    Parameter.seconds("child_life_time", "5min").appliedByReload(),
+                    Parameter.seconds("connection_life_time", "0s").appliedByReload(),
+                    Parameter.whole("child_max_connections", 0, 0).appliedByReload(),
+                    Parameter.seconds("client_idle_limit", "0s").appliedByReload(),
+                    Parameter.whole("max_pool", 0, 4).appliedByReload(),
+                    Parameter.whole("min_spare_children", 1, 5).appliedByReload(),
+                    Parameter.whole("max_spare_children", 1, 10).appliedByReload(),
+                    Parameter.choice("process_management_mode", "static", "dynamic")
+                            .appliedByReload(),
+                    Parameter.choice("process_management_strategy", "gentle", "aggressive", "lazy")
+                            .appliedByReload(),
+                    Parameter.flag("replication_mode", false).appliedByReload(),
+                    Parameter.flag("enable_pool_hba", false).appliedByReload(),
+                    Parameter.flag("load_balance_mode", true).appliedByReload(),
+                    Parameter.flag("allow_clear_text_frontend_auth", false).appliedByReload(),
+                    Parameter.flag("replication_stop_on_mismatch", false).appliedByReload(),
+                    Parameter.flag("failover_if_affected_tuples_mismatch", false).appliedByReload(),
+                    Parameter.flag("replicate_select", false).appliedByReload(),
+                    Parameter.flag("connection_cache", true).appliedByReload(),
+                    Parameter.of(
+                                    "client_idle_limit_in_recovery",
+                                    new Kind.Time(
+                                            Duration.ofSeconds(-1),
+                                            Duration.ofSeconds(Integer.MAX_VALUE),
+                                            "s",
+                                            false),
+                                    "0s")
+                            .appliedByReload(),
+                    Parameter.flag("insert_lock", true).appliedByReload(),
+                    Parameter.flag("memory_cache_enabled", false).appliedByReload());
+
     private final ConfigValues configValues;
 
     PoolSection(ConfigValues configValues) {

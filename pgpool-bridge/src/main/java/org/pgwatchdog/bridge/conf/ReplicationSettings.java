@@ -1,10 +1,5 @@
 package org.pgwatchdog.bridge.conf;
 
-import static org.pgwatchdog.bridge.conf.ParameterTable.bytes;
-import static org.pgwatchdog.bridge.conf.ParameterTable.flag;
-import static org.pgwatchdog.bridge.conf.ParameterTable.shaped;
-import static org.pgwatchdog.bridge.conf.ParameterTable.text;
-
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -37,22 +32,20 @@ public record ReplicationSettings(
     private static final Pattern OPTIONS = Pattern.compile("( *[a-z_]+ *= *[^\\s'\\\\]+)* *");
     private static final int OPTIONS_LENGTH_MAX = 500;
 
-    static void define(ParameterTable table) {
-        table.put(flag(MANAGE, false).afterRestart());
-        table.put(text("replication_user", "pgwatchdog").afterRestart());
-        table.put(text("replication_password", "").hidden().afterRestart());
-        table.put(
-                shaped(
-                                "replication_options",
-                                words ->
-                                        words.length() <= OPTIONS_LENGTH_MAX
-                                                && OPTIONS.matcher(words).matches()
-                                                && !RESERVED.matcher(words).find(),
-                                "words for libpq, such as 'sslmode=verify-full'; no address, user or password")
-                        .afterRestart());
-        table.put(bytes("replication_slot_limit", 16L << 30).afterRestart());
-        table.put(flag("replication_auto_copy", false).afterRestart());
-    }
+    static final List<Parameter> OWN =
+            List.of(
+                    Parameter.flag(MANAGE, false),
+                    Parameter.text("replication_user", "pgwatchdog"),
+                    Parameter.text("replication_password", "").hidden(),
+                    Parameter.shaped(
+                            "replication_options",
+                            words ->
+                                    words.length() <= OPTIONS_LENGTH_MAX
+                                            && OPTIONS.matcher(words).matches()
+                                            && !RESERVED.matcher(words).find(),
+                            "words for libpq, such as 'sslmode=verify-full'; no address, user or password"),
+                    Parameter.bytes("replication_slot_limit", 16L << 30),
+                    Parameter.flag("replication_auto_copy", false));
 
     static ReplicationSettings of(ConfigValues values) {
         return new ReplicationSettings(
@@ -77,7 +70,7 @@ public record ReplicationSettings(
             return;
         }
         obstacle(values, bridge).ifPresent(why -> values.problem(MANAGE, why, "off"));
-        if (values.text("wd_authkey").isEmpty() && !values.isRejected("wd_authkey")) {
+        if (values.isMissing("wd_authkey")) {
             values.problem(
                     "wd_authkey",
                     "is not set, and manage_replication is on: any host could have a standby promoted",

@@ -64,11 +64,9 @@ final class SettingsLoader {
         ClusterSection cluster = new ClusterSection(configValues);
         LocalSection host = new LocalSection(configValues);
         LifecheckSection check = new LifecheckSection(configValues);
-        VipSection address = new VipSection(configValues);
-
         WatchdogSettings.Auth auth = host.auth();
         BridgeSettings bridge = new BridgeSection(configValues).bridge();
-        WatchdogSettings.Vip vip = address.vip();
+        WatchdogSettings.Vip vip = new VipSection(configValues).vip();
         List<NodeAddress> written = cluster.nodes();
         generation.judgeValues(written);
         generation.judgePool();
@@ -94,7 +92,7 @@ final class SettingsLoader {
                         ipc,
                         pgpool,
                         bridge,
-                        address.aws(),
+                        new AwsSection(configValues).aws(),
                         host.partition(),
                         host.control(),
                         host.log(),

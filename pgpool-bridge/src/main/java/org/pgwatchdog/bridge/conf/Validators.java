@@ -4,6 +4,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.pgwatchdog.core.model.NodeAddress;
 
@@ -128,6 +129,16 @@ final class Validators {
             }
         }
         return count;
+    }
+
+    /// An address to listen on, or `*` for all.
+    static boolean isListenAddress(String text) {
+        return text.equals("*") || isHost(text);
+    }
+
+    /// Accepts a list if it accepts each entry.
+    static Predicate<String> listOf(char separator, Predicate<String> entry) {
+        return text -> ValueText.list(text, separator).stream().allMatch(entry);
     }
 
     private Validators() {}

@@ -9,9 +9,56 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings.VipMethod;
 import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.WatchdogConfig.Lease;
 
-/// Builds the settings of the virtual IP and of its AWS methods, and checks that each method has its parameters.
+/// Defines and reads the parameters of the virtual IP, and checks that each method has those it needs.
 final class VipSection {
     private static final String MORE = "vip_more_addresses";
+
+    /// The parameters of Pgpool-II.
+    static final List<Parameter> NATIVE =
+            List.of(
+                    Parameter.shaped(
+                            "delegate_ip", Validators::isAddress, "an IPv4 or IPv6 address"),
+                    Parameter.text("if_cmd_path", "/sbin"),
+                    Parameter.text(
+                            "if_up_cmd",
+                            "/usr/bin/sudo /sbin/ip addr add $_IP_$/24 dev eth0 label eth0:0"),
+                    Parameter.text(
+                            "if_down_cmd", "/usr/bin/sudo /sbin/ip addr del $_IP_$/24 dev eth0"),
+                    Parameter.text("arping_path", "/usr/sbin"),
+                    Parameter.text(
+                            "arping_cmd", "/usr/bin/sudo /usr/sbin/arping -U $_IP_$ -w 1 -I eth0"),
+                    Parameter.text("ping_path", "/bin"),
+                    Parameter.flag("clear_memqcache_on_escalation", true).appliedByReload(),
+                    Parameter.text("wd_escalation_command", "").appliedByReload(),
+                    Parameter.text("wd_de_escalation_command", "").appliedByReload(),
+                    Parameter.shaped(
+                            "wd_monitoring_interfaces_list",
+                            Validators.listOf(',', Validators::isDevice),
+                            "network devices separated by commas, or 'any'"));
+
+    /// The parameters that only pgwatchdog has.
+    static final List<Parameter> OWN =
+            List.of(
+                    Parameter.of(
+                            "vip_method",
+                            new Kind.Text(
+                                    text -> VipMethods.parse(text).isPresent(),
+                                    "one or more, separated by commas, of "
+                                            + VipMethods.names(List.of(VipMethod.values()))),
+                            "command"),
+                    Parameter.shaped(
+                            MORE,
+                            VipSection::areAddresses,
+                            "IPv4 or IPv6 addresses, separated by commas, at most "
+                                    + ConfLimits.MORE_ADDRESSES_MAX),
+                    Parameter.shaped("vip_interface", Validators::isDevice, "a network device"),
+                    Parameter.of("vip_prefix_length", new Kind.Whole(1, 128, false), "32"),
+                    Parameter.flag("vip_bound_to_process", false),
+                    Parameter.limitedTime("vip_lease", Duration.ZERO, ""),
+                    Parameter.limitedTime("vip_command_timeout", Duration.ofMillis(100), "10s")
+                            .appliedByReload(),
+                    Parameter.limitedTime("vip_check_interval", Duration.ofMillis(100), "5s")
+                            .appliedByReload());
 
     private final ConfigValues configValues;
 
@@ -57,7 +104,7 @@ final class VipSection {
         if (more.isEmpty()) {
             return more;
         }
-        if (isMissing("delegate_ip")) {
+        if (configValues.isMissing("delegate_ip")) {
             configValues.problem(MORE, "is set, but delegate_ip is not", "delegate_ip, too");
         } else if (methods.stream().anyMatch(VipMethod::isAws)) {
             configValues.problem(MORE, "does not work with the AWS methods", "''");
@@ -110,56 +157,6 @@ final class VipSection {
                         && delegateIp.filter(Validators::isIpv6).isPresent()
                 ? 128
                 : configValues.whole("vip_prefix_length");
-    }
-
-    AwsSettings aws() {
-        return new AwsSettings(
-                configValues.text("aws_region"),
-                configValues.optional("aws_endpoint_url_ec2").flatMap(Validators::url),
-                configValues.optional("aws_endpoint_url_route53").flatMap(Validators::url),
-                configValues.optional("aws_endpoint_url_imds").flatMap(Validators::url),
-                configValues.optional("aws_endpoint_url_sts").flatMap(Validators::url),
-                configValues.text("aws_role_arn"),
-                new AwsSettings.RouteTable(
-                        configValues.list("aws_route_table_ids", ','),
-                        configValues.text("aws_vpc_id"),
-                        configValues.text("aws_route_table_tag"),
-                        configValues.text("aws_network_interface_id"),
-                        configValues.flag("aws_create_missing_route"),
-                        configValues.flag("aws_delete_route_on_release"),
-                        configValues.flag("aws_fix_source_dest_check")),
-                new AwsSettings.Eip(
-                        configValues.text("aws_eip_allocation_id"),
-                        configValues.text("aws_eip_private_ip")),
-                new AwsSettings.Route53(
-                        configValues.text("aws_route53_zone_id"),
-                        configValues.text("aws_route53_record"),
-                        configValues.time("aws_route53_ttl"),
-                        configValues.text("aws_route53_address"),
-                        configValues.flag("aws_route53_delete_on_release"),
-                        configValues.flag("aws_route53_compare_and_swap"),
-                        configValues
-                                .optional("aws_route53_resolver")
-                                .flatMap(Validators::nameServer)),
-                configValues.text("aws_availability_zone"),
-                configValues.flag("aws_az_check"),
-                configValues.flag("aws_interruption_check"),
-                configValues.time("aws_api_timeout"),
-                configValues.choice("aws_on_api_error", AwsSettings.OnApiError.class),
-                new AwsSettings.Identity(
-                        configValues.text("aws_profile"),
-                        externalId("aws_role_external_id", "aws_role_arn"),
-                        configValues.text("aws_route53_role_arn"),
-                        externalId("aws_route53_role_external_id", "aws_route53_role_arn")));
-    }
-
-    /// The external id that a role's owner requires; it needs that role to have an effect.
-    private String externalId(String key, String role) {
-        String id = configValues.text(key);
-        if (!id.isEmpty() && isMissing(role)) {
-            configValues.warning(key, "has no effect without " + role, "'', or set " + role);
-        }
-        return id;
     }
 
     /// How long the leader may hold the address without new answers from the other nodes; zero if that is not limited.
@@ -229,36 +226,8 @@ final class VipSection {
             case AWS_ROUTE_TABLE -> {
                 require(method, "delegate_ip", "an address outside the VPC's own range");
                 refuseIpv6(method);
-                if (isMissing("aws_route_table_ids")
-                        && isMissing("aws_vpc_id")
-                        && isMissing("aws_route_table_tag")) {
-                    configValues.problem(
-                            "aws_route_table_ids",
-                            "is not set, and vip_method has 'aws_route_table'",
-                            "rtb-… ids, or aws_vpc_id for all tables of that VPC");
-                }
-                warnOfForgottenTables();
+                new AwsSection(configValues).judgeRouteTables();
             }
-        }
-    }
-
-    /// Warns of settings that have no effect if only a VPC is given, because its tables are then found by their route.
-    private void warnOfForgottenTables() {
-        if (!isMissing("aws_route_table_ids") || isMissing("aws_vpc_id")) {
-            return;
-        }
-        if (configValues.flag("aws_create_missing_route")) {
-            configValues.warning(
-                    "aws_create_missing_route",
-                    "has no effect with aws_vpc_id, which selects only tables that already have the route",
-                    "off, or aws_route_table_ids");
-        }
-        if (configValues.flag("aws_delete_route_on_release")) {
-            configValues.warning(
-                    "aws_delete_route_on_release",
-                    "deletes the routes by which aws_vpc_id selects its tables; a node that starts"
-                            + " afterwards finds no table",
-                    "off, or aws_route_table_ids");
         }
     }
 
@@ -274,7 +243,7 @@ final class VipSection {
     }
 
     private void require(VipMethod method, String key, String valid) {
-        if (isMissing(key)) {
+        if (configValues.isMissing(key)) {
             configValues.problem(
                     key,
                     "is not set, and vip_method has " + VipMethods.names(List.of(method)),
@@ -282,7 +251,9 @@ final class VipSection {
         }
     }
 
-    private boolean isMissing(String key) {
-        return configValues.text(key).isEmpty() && !configValues.isRejected(key);
+    private static boolean areAddresses(String text) {
+        List<String> addresses = ValueText.list(text, ',');
+        return addresses.size() <= ConfLimits.MORE_ADDRESSES_MAX
+                && addresses.stream().allMatch(Validators::isAddress);
     }
 }

@@ -3,10 +3,6 @@ package org.pgwatchdog.daemon.cli;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.aws.AwsProblem;
@@ -25,9 +21,13 @@ final class StepClock {
     static StepReport within(Duration limit, Supplier<StepReport> step)
             throws InterruptedException {
         try {
-Optional<StepReport> report = Task.start("step", step).await(limit.plus(GRACE));
-if (Thread.interrupted()) { throw new InterruptedException(); }
-if (report.isPresent()) { return report.get(); }
+            Optional<StepReport> report = Task.start("step", step).await(limit.plus(GRACE));
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            if (report.isPresent()) {
+                return report.get();
+            }
             return failed(
                     Code.TIMEOUT,
                     "Timeout occurred: no end within " + limit.plus(GRACE).toMillis() + " ms",

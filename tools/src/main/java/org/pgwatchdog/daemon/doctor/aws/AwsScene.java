@@ -32,8 +32,8 @@ final class AwsScene implements AwsCalls, AutoCloseable {
     /// The pause before a request to AWS is repeated after throttling or an error of AWS.
     private static final Duration ASK_AGAIN_AFTER = Duration.ofMillis(300);
 
-/// Maximum number of requests that one check makes at the same time.
-static final int REQUESTS_AT_ONCE_MAX = 25;
+    /// Maximum number of requests that one check makes at the same time.
+    static final int REQUESTS_AT_ONCE_MAX = 25;
 
     private final AwsSubject subject;
     private final TimeBudget time;
@@ -221,7 +221,7 @@ static final int REQUESTS_AT_ONCE_MAX = 25;
             return first;
         }
         boolean waited = Waits.sleep(time.atMost(ASK_AGAIN_AFTER));
-return !waited || left().isZero() ? first : call.apply(terms(limit));
+        return !waited || left().isZero() ? first : call.apply(terms(limit));
     }
 
     private CallTerms terms(Duration limit) {

@@ -116,7 +116,11 @@ record RightsCheck(AwsScene scene, Refusals refusals, Optional<RouteTableChecks>
         Map<String, List<String>> allowed = new LinkedHashMap<>();
         var findings = new ArrayList<CheckFinding>();
         List<ApiResult<?>> answers =
-                Task.each("doctor-right", probes, AwsScene.REQUESTS_AT_ONCE_MAX, probe -> probe.call().apply(scene.dryRun()));
+                Task.each(
+                        "doctor-right",
+                        probes,
+                        AwsScene.REQUESTS_AT_ONCE_MAX,
+                        probe -> probe.call().apply(scene.dryRun()));
         for (int i = 0; i < probes.size(); i++) {
             Probe probe = probes.get(i);
             switch (answers.get(i)) {

@@ -149,7 +149,12 @@ final class RouteTableChecks {
     private Tables readEach(List<String> ids) {
         var found = new ArrayList<RouteTable>();
         var faults = new ArrayList<ApiFault>();
-        for (var answer : Task.each("doctor-table", ids, AwsScene.REQUESTS_AT_ONCE_MAX, id -> routes.look(scene, id))) {
+        for (var answer :
+                Task.each(
+                        "doctor-table",
+                        ids,
+                        AwsScene.REQUESTS_AT_ONCE_MAX,
+                        id -> routes.look(scene, id))) {
             switch (answer) {
                 case ApiResult.Done<List<RouteTable>>(var one) -> found.addAll(one);
                 case ApiResult.Failed<List<RouteTable>>(var fault) -> faults.add(fault);

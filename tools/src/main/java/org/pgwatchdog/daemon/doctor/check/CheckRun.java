@@ -3,10 +3,6 @@ package org.pgwatchdog.daemon.doctor.check;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.TimeBudget;
 import org.pgwatchdog.vip.aws.AwsProblem;
@@ -19,18 +15,27 @@ public final class CheckRun {
     /// that throws an exception or is late gets a finding that says so.
     public static List<CheckFinding> of(List<Check> checks, TimeBudget time)
             throws InterruptedException {
-        List<Task<List<CheckFinding>>> running = checks.stream().map(check -> Task.start("doctor-" + check.id(), () -> looked(check, time))).toList();
-var findings = new ArrayList<CheckFinding>();
-try {
-for (int i = 0; i < checks.size(); i++) {
-Check check = checks.get(i);
-findings.addAll(running.get(i).await(time.remaining()).orElseGet(() -> late(check, time.limit())));
-}
-} finally { running.forEach(Task::interrupt); }
-if (Thread.interrupted()) { throw new InterruptedException(); }
-return findings; }
-
-
+        List<Task<List<CheckFinding>>> running =
+                checks.stream()
+                        .map(check -> Task.start("doctor-" + check.id(), () -> looked(check, time)))
+                        .toList();
+        var findings = new ArrayList<CheckFinding>();
+        try {
+            for (int i = 0; i < checks.size(); i++) {
+                Check check = checks.get(i);
+                findings.addAll(
+                        running.get(i)
+                                .await(time.remaining())
+                                .orElseGet(() -> late(check, time.limit())));
+            }
+        } finally {
+            running.forEach(Task::interrupt);
+        }
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        return findings;
+    }
 
     private static List<CheckFinding> looked(Check check, TimeBudget time) {
         long start = System.nanoTime();
