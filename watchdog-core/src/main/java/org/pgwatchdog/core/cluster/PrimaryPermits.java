@@ -56,6 +56,10 @@ public final class PrimaryPermits {
 
     private MonotonicTime replacedUntil = MonotonicTime.NEVER;
     private boolean orderly;
+
+    /// Whether the standbys have been told that one of them may become the primary.
+    private boolean successorsTold;
+
     private MonotonicTime since = MonotonicTime.ZERO;
 
     /// Until when a database that is to be the primary again may take to become it.
@@ -393,11 +397,18 @@ public final class PrimaryPermits {
         if (replaced != old) {
             replaced = old;
             replacedUntil = permittedUntil(old);
+            successorsTold = false;
             since = cluster.now();
             orderly = request.has(FailoverRequest.CONFIRMED) && isPrimarySomewhere(old);
             cluster.lease().askSoon();
         }
-        return isReplaceable();
+        boolean replaceable = isReplaceable();
+        if (replaceable && !successorsTold) {
+            // One that is promoted before it has its permit is suspended until the next beacon.
+            successorsTold = true;
+            cluster.lease().askSoon();
+        }
+        return replaceable;
     }
 
     private boolean isReplaceable() {
