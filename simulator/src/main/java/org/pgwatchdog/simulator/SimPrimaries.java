@@ -37,7 +37,8 @@ final class SimPrimaries {
     /// The latest timeline in which writes were accepted.
     private int writtenTimeline;
 
-    /// Whether the node was stopped in order, which gives up its guard until the next permit.
+    /// Whether the database is not fenced: until its host has the first permit, and again after the node was stopped in
+    /// order. The cluster cannot know how long such a primary writes (docs/safety.md, "What fencing cannot do").
     private final boolean[] released = new boolean[SimDatabases.COUNT];
 
     private final long[] until = new long[SimDatabases.COUNT];
@@ -56,6 +57,7 @@ final class SimPrimaries {
         primary[0] = true;
         timeline[0] = lastTimeline;
         Arrays.fill(until, FIRST_GRACE.toNanos());
+        Arrays.fill(released, true);
     }
 
     private boolean hasDatabase(SimHost host) {
