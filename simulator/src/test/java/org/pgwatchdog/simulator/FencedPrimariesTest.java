@@ -15,7 +15,8 @@ import org.pgwatchdog.core.rules.SafetyRules;
 /// Whatever happens to databases, hosts, leaders and the network: two databases never accept writes at the same time, and
 /// afterwards the right one does.
 final class FencedPrimariesTest {
-    private static final int SEEDS = 60;
+    /// Faults that need three things at once show in one seed of some hundreds, so `./test night` runs thousands.
+    private static final int SEEDS = Integer.getInteger("primaries.seeds", 60);
 
     /// The mutants show within the first few dozen seeds.
     private static final int MUTANT_SEEDS = 400;
@@ -58,6 +59,18 @@ final class FencedPrimariesTest {
             fenced += result.notices().getOrDefault(NoticeCode.PRIMARY_FENCED, 0L);
         }
         assertThat(fenced).isGreaterThan(SEEDS);
+    }
+
+    /// A leader that is elected again, a report that is out of date, a stale primary beside an absent host.
+    @ParameterizedTest
+    @ValueSource(
+            longs = {
+                145, 383, 672, 751, 766, 839, 913, 980, 1034, 1067, 2093, 2151, 2218, 2827, 2832
+            })
+    void rareOrdersOfEventsKeepTheRules(long seed) {
+        SimulationResult result = SilentRun.of(SilentRun.three(Profile.FENCED_PRIMARIES, seed));
+
+        assertThat(result.ok()).as(() -> SilentRun.report(result)).isTrue();
     }
 
     @ParameterizedTest

@@ -420,9 +420,8 @@ public final class Lease {
                                 + ": "
                                 + by
                                 + " and itself");
-        if (cluster.witness().isOn() && !held && leads()) {
-            // The other node may have led with the store meanwhile, and permitted another primary.
-            cluster.permits().begin();
+        if (!held && leads()) {
+            cluster.permits().elected();
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.GuardedDatabases;
@@ -57,6 +58,10 @@ public final class PrimaryPermits {
     private MonotonicTime replacedUntil = MonotonicTime.NEVER;
     private boolean orderly;
 
+    /// Whether the primary that is being replaced was held back already. That proves nothing: with its permit it may have been
+    /// promoted since, and the report of that be lost.
+    private boolean heldBefore;
+
     /// Whether the standbys have been told that one of them may become the primary.
     private boolean successorsTold;
 
@@ -84,9 +89,15 @@ public final class PrimaryPermits {
     /// This node has won an election. It may have been held before the last leader's lease was over, because that
     /// leader's process was dead or has stepped down: its permits are still valid.
     public void begin() {
+        replaced = NONE;
+        elected();
+    }
+
+    /// A majority has voted for this leader, which had no lease. It may have led alone for long, or have been frozen: others
+    /// may have permitted another primary meanwhile. A failover that it carries out goes on.
+    void elected() {
         grants.clear();
         holder = NONE;
-        replaced = NONE;
         certain = false;
         resumesUntil = MonotonicTime.ZERO;
         vacantSince = MonotonicTime.NEVER;
@@ -101,6 +112,9 @@ public final class PrimaryPermits {
                                     .orElse(Duration.ZERO));
         }
         earlierEnd = cluster.now().plus(cluster.rules().inheritedPermit(longest));
+        if (replaced != NONE) {
+            noteReplaced();
+        }
     }
 
     private static Duration longer(Duration one, Duration other) {
@@ -146,11 +160,11 @@ public final class PrimaryPermits {
         boolean named = certain && replaced == NONE && isPrimarySomewhere(primary);
         PrimaryRole latest = latest(true);
         if (named && !isOutdated(primary)) {
-            if (holder == NONE || holder == primary || isOver(holder)) {
+            if (holder == primary || (holder == NONE ? !mayHaveRival(primary) : isOver(holder))) {
                 holder = primary;
             }
         } else if (latest != null
-                && mayTakeOver(latest.backend())
+                && mayTakeOver(latest)
                 && isNobodyPermittedBut(latest.backend())) {
             holder = latest.backend();
         } else if (holder != NONE && isOver(holder)) {
@@ -158,11 +172,41 @@ public final class PrimaryPermits {
         }
     }
 
+    /// Whether another database was last known to run as a primary, and may have a permit of an earlier leader.
+    private boolean mayHaveRival(int backend) {
+        return !cluster.rules().isPermitOver(cluster.now(), earlierEnd)
+                && Stream.concat(
+                                cluster.guard().report().stream(),
+                                cluster.remotes().stream()
+                                        .flatMap(node -> node.databases().stream()))
+                        .flatMap(said -> said.primaries().stream())
+                        .anyMatch(role -> role.backend() != backend);
+    }
+
+    /// Whether this one is the holder and stays it. Not if the cluster takes another one for the primary that was promoted later.
+    private boolean staysHolder(int backend) {
+        PrimaryRole latest = latest(false);
+        boolean superseded =
+                certain && latest != null && latest.backend() == primary() && isOutdated(backend);
+        return backend == holder && !superseded;
+    }
+
     /// Whether a running primary may be the holder though the cluster does not take it for the primary yet. Not one that the
     /// cluster has detached, unless it knows no other or the backend status may be wrong.
-    private boolean mayTakeOver(int backend) {
+    private boolean mayTakeOver(PrimaryRole role) {
         boolean open = replaced == NONE && (!certain || primary() == NONE);
-        return !isOutdated(backend) && (isAttached(backend) || open);
+        return !isOutdated(role.backend())
+                && !isBehindAbsent(role)
+                && (isAttached(role.backend()) || open);
+    }
+
+    /// Whether a node that is absent now has told of a later primary. All that was written there would be lost.
+    private boolean isBehindAbsent(PrimaryRole role) {
+        return cluster.remotes().stream()
+                .filter(node -> !isPresent(node))
+                .flatMap(node -> node.databases().stream())
+                .flatMap(said -> Stream.concat(said.primaries().stream(), said.held().stream()))
+                .anyMatch(other -> other.timeline() > role.timeline());
     }
 
     /// The database that was promoted last of those that run as a primary, without the one that is being replaced.
@@ -256,7 +300,7 @@ public final class PrimaryPermits {
             return isStopping();
         }
         if (holder != NONE && holder != replaced) {
-            return backend == holder;
+            return staysHolder(backend);
         }
         if (replaced != NONE) {
             return isReplaceable() && isAttached(backend) && !isPrimarySomewhere(backend);
@@ -276,7 +320,7 @@ public final class PrimaryPermits {
         boolean sure = holder != NONE && isPrimarySomewhere(holder);
         return said.get().primaries().stream()
                 .map(PrimaryRole::backend)
-                .filter(id -> id != holder && (isOutdated(id) || (sure && !isAttached(id))))
+                .filter(id -> !staysHolder(id) && (isOutdated(id) || (sure && !isAttached(id))))
                 .toList();
     }
 
@@ -302,7 +346,9 @@ public final class PrimaryPermits {
             return List.of();
         }
         int backend = last.backend();
-        if (!isAttached(backend) || (primary() != backend && primary() != NONE)) {
+        if (!isAttached(backend)
+                || (primary() != backend && primary() != NONE)
+                || !isNobodyPermittedBut(backend)) {
             return List.of();
         }
         holder = backend;
@@ -396,8 +442,7 @@ public final class PrimaryPermits {
         }
         if (replaced != old) {
             replaced = old;
-            replacedUntil = permittedUntil(old);
-            successorsTold = false;
+            noteReplaced();
             since = cluster.now();
             orderly = request.has(FailoverRequest.CONFIRMED) && isPrimarySomewhere(old);
             cluster.lease().askSoon();
@@ -409,6 +454,12 @@ public final class PrimaryPermits {
             cluster.lease().askSoon();
         }
         return replaceable;
+    }
+
+    private void noteReplaced() {
+        replacedUntil = permittedUntil(replaced);
+        successorsTold = false;
+        heldBefore = isLimited() && everywhere().stream().anyMatch(each -> each.holds(replaced));
     }
 
     private boolean isReplaceable() {
@@ -430,7 +481,9 @@ public final class PrimaryPermits {
     private boolean isOver(int backend) {
         for (GuardedDatabases each : everywhere()) {
             if (each.guarded().contains(backend)) {
-                return each.holds(backend) || (backend == replaced && !isStopping() && hasLapsed());
+                return backend == replaced
+                        ? (each.holds(backend) && !heldBefore) || (!isStopping() && hasLapsed())
+                        : each.holds(backend);
             }
         }
         return !isLimited()

@@ -40,6 +40,9 @@ final class FailoverDispatch {
     /// Whether there was a quorum when the current failover began, so that a new leader may finish it.
     private boolean begunWithQuorum;
 
+    /// The term in which it began. If this leader had to be elected again since, another may have finished it.
+    private long begunIn;
+
     FailoverDispatch(Cluster cluster, BackendStatusSync statusSync) {
         this.cluster = cluster;
         this.statusSync = statusSync;
@@ -97,9 +100,8 @@ final class FailoverDispatch {
                 .filter(this::isForStandby)
                 .forEach(order ->
                         giveUp(order, "the backend was a standby then, and is the primary now"));
-        if (begunWithQuorum
-                && !cluster.local().quorum().permitsEscalation()
-                && !cluster.lease().permits()) {
+        boolean alone = !cluster.local().quorum().permitsEscalation() && !cluster.lease().permits();
+        if (begunWithQuorum && (alone || begunIn != cluster.lease().electedTerm())) {
             leaveToNextLeader();
         }
         Optional<Order> first =
@@ -189,7 +191,9 @@ final class FailoverDispatch {
                 !cluster.config().failover().whenQuorumExists()
                         || request.has(FailoverRequest.CONFIRMED);
         return cluster.local().quorum().permitsEscalation()
-                ? cluster.lease().permits() && !cluster.witness().holdsBack()
+                ? cluster.lease().permits()
+                        && !cluster.witness().holdsBack()
+                        && !statusSync.isAsking()
                 : needsNobody;
     }
 
@@ -198,6 +202,7 @@ final class FailoverDispatch {
         if (cluster.pendingFailovers().started(id)) {
             FailoverOperation operation = cluster.pendingFailovers().find(id).orElseThrow();
             begunWithQuorum = cluster.local().quorum().permitsEscalation();
+            begunIn = cluster.lease().electedTerm();
             cluster.out()
                     .info(
                             NoticeCode.FAILOVER_STARTED,
