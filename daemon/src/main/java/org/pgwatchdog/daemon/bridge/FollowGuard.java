@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.engine.HookCall;
 import org.pgwatchdog.bridge.pool.HookAccess;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 
 /// Keeps a follow_primary_command from deleting the last copy of the data when the new primary fails.
@@ -24,6 +26,11 @@ final class FollowGuard implements HookAccess {
 
     /// The primary that has passed its probation since the last failover; -1 if none has.
     private volatile int proven = -1;
+
+    private volatile @Nullable Asked asked;
+
+    /// A question to the new primary that is under way.
+    private record Asked(int primary, Task<Boolean> synchronous) {}
 
     /// What is asked of the new primary. Each call blocks for a bounded time.
     interface Primaries {
@@ -51,7 +58,7 @@ final class FollowGuard implements HookAccess {
     @Override
     public Ending run(HookCall call) {
         if (call.kind() == HookCall.Kind.FAILOVER) {
-            proven = -1;
+            return failOver(call);
         }
         if (call.kind() != HookCall.Kind.FOLLOW_PRIMARY || !deletesUnasked.getAsBoolean()) {
             return hooks.run(call);
@@ -59,8 +66,30 @@ final class FollowGuard implements HookAccess {
         return passesProbation(call.newMain()) ? watch(call) : gone(call, "was not started", "");
     }
 
+    /// Asks the new primary at once, because commits may wait for the first follow_primary_command.
+    private Ending failOver(HookCall call) {
+        proven = -1;
+        asked = null;
+        Ending ending = hooks.run(call);
+        int primary = call.newMain();
+        if (primary >= 0 && call.node() == call.oldPrimary() && deletesUnasked.getAsBoolean()) {
+            asked =
+                    new Asked(
+                            primary,
+                            Task.start("follow-guard", () -> primaries.isSynchronous(primary)));
+        }
+        return ending;
+    }
+
+    private boolean isSynchronous(int primary) {
+        Asked early = asked;
+        asked = null;
+        return (early != null && early.primary() == primary && early.synchronous().join())
+                || primaries.isSynchronous(primary);
+    }
+
     private boolean passesProbation(int primary) {
-        if (proven != primary && !primaries.isSynchronous(primary)) {
+        if (proven != primary && !isSynchronous(primary)) {
             var time = new TimeLimit(probation);
             do {
                 if (!primaries.staysUp(primary)) {

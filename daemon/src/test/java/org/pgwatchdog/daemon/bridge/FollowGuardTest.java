@@ -1,11 +1,13 @@
 package org.pgwatchdog.daemon.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.pgwatchdog.bridge.engine.HookCall;
@@ -19,6 +21,7 @@ class FollowGuardTest {
     private static final Duration FOR_EVER = Duration.ofDays(1);
 
     private final List<HookCall> started = new CopyOnWriteArrayList<>();
+    private final AtomicInteger questions = new AtomicInteger();
     private volatile boolean up = true;
     private boolean synchronous;
     private boolean careless = true;
@@ -42,6 +45,18 @@ class FollowGuardTest {
         synchronous = true;
 
         assertThat(guard(this::succeeds, FOR_EVER).run(FOLLOW)).isEqualTo(DONE);
+    }
+
+    @Test
+    void theNewPrimaryIsAskedWhileThePoolStillChanges() {
+        FollowGuard guard = guard(this::succeeds, FOR_EVER);
+        synchronous = true;
+
+        guard.run(new HookCall(HookCall.Kind.FAILOVER, 0, 1, 0, 0));
+        await().until(() -> questions.get() == 1);
+
+        assertThat(guard.run(FOLLOW)).isEqualTo(DONE);
+        assertThat(questions).hasValue(1);
     }
 
     @Test
@@ -80,6 +95,7 @@ class FollowGuardTest {
                 new FollowGuard.Primaries() {
                     @Override
                     public boolean isSynchronous(int backend) {
+                        questions.incrementAndGet();
                         return synchronous;
                     }
 
