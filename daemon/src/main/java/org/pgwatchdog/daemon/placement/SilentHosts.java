@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiPredicate;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.conf.BridgeSettings.Backend;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
@@ -62,7 +62,7 @@ public final class SilentHosts implements AutoCloseable {
 
     private final WatchdogSettings settings;
     private final Supplier<CompletableFuture<ClusterSnapshot>> cluster;
-    private final BiPredicate<Backend, Question> answers;
+    private final BiFunction<Backend, Question, Answer> answers;
     private final Listener listener;
     private int looks;
     private volatile boolean everywhere;
@@ -78,6 +78,13 @@ public final class SilentHosts implements AutoCloseable {
         PORT_SOON,
         /// Whether PostgreSQL itself answers. For one that is suspended only the kernel does.
         SERVER
+    }
+
+    /// What it answers.
+    enum Answer {
+        NOTHING,
+        REFUSAL,
+        CONNECTION
     }
 
     /// What is told, again and again, of a backend.
@@ -97,11 +104,11 @@ public final class SilentHosts implements AutoCloseable {
         this(settings, cluster, SilentHosts::answers, listener);
     }
 
-    /// @param answers whether the host of a backend answers at its port
+    /// @param answers what the host of a backend answers at its port
     SilentHosts(
             WatchdogSettings settings,
             Supplier<CompletableFuture<ClusterSnapshot>> cluster,
-            BiPredicate<Backend, Question> answers,
+            BiFunction<Backend, Question, Answer> answers,
             Listener listener) {
         this.settings = settings;
         this.cluster = cluster;
@@ -203,9 +210,13 @@ public final class SilentHosts implements AutoCloseable {
         runTogether(probes);
     }
 
+    /// After a watchdog's good-bye, a PostgreSQL that refuses may only be restarting.
     private void ask(int id, Backend backend, NodeSnapshot node) {
-        if (!answers.test(backend, questionFor(node))) {
+        Answer answer = answers.apply(backend, questionFor(node));
+        if (answer == Answer.NOTHING) {
             listener.hostSilent(id);
+        } else if (answer == Answer.REFUSAL && node.state() == WatchdogState.LOST) {
+            listener.refused(id);
         }
     }
 
@@ -282,20 +293,29 @@ public final class SilentHosts implements AutoCloseable {
                 && (node.inState().compareTo(FRESH) < 0 || looks % SELDOM == 0);
     }
 
-    /// A refused connection is an answer: pgpool notices that by itself at once. A name that is not known proves nothing.
-    private static boolean answers(Backend backend, Question question) {
+    /// The best answer of its addresses. A name that is not known proves nothing.
+    private static Answer answers(Backend backend, Question question) {
         Set<InetAddress> addresses = BackendHosts.addressesOf(backend.host());
-        return addresses.isEmpty()
-                || addresses.stream()
-                        .anyMatch(address -> answers(address, backend.port(), question));
+        Answer best = addresses.isEmpty() ? Answer.CONNECTION : Answer.NOTHING;
+        for (InetAddress address : addresses) {
+            if (best != Answer.CONNECTION) {
+                Answer answer = answers(address, backend.port(), question);
+                best = answer == Answer.NOTHING ? best : answer;
+            }
+        }
+        return best;
     }
 
-    static boolean answers(InetAddress address, int port, Question question) {
+    static Answer answers(InetAddress address, int port, Question question) {
         Duration limit = question == Question.PORT_SOON ? ANSWER_SOON : ANSWER_MAX;
         TcpProbe probe = TcpProbe.of(address.getHostAddress(), port, limit);
-        return probe instanceof TcpProbe.Refused
-                || (probe instanceof TcpProbe.Answered
-                        && (question != Question.SERVER || closes(address, port)));
+        if (probe instanceof TcpProbe.Refused) {
+            return Answer.REFUSAL;
+        }
+        boolean connected =
+                probe instanceof TcpProbe.Answered
+                        && (question != Question.SERVER || closes(address, port));
+        return connected ? Answer.CONNECTION : Answer.NOTHING;
     }
 
     /// Whether the server closes a connection on which nothing is sent. PostgreSQL does so without a line in its log.

@@ -41,7 +41,8 @@ class SilentHostsTest {
 
     private final List<Integer> silent = new ArrayList<>();
     private final List<SilentHosts.Question> asked = new ArrayList<>();
-    private boolean answers;
+    private final List<Integer> refusing = new ArrayList<>();
+    private SilentHosts.Answer answer = SilentHosts.Answer.NOTHING;
     private Duration inState = Duration.ofSeconds(1);
     private LostReason reason = LostReason.NOT_REACHABLE;
     private QuorumStatus quorum = QuorumStatus.EXIST;
@@ -63,9 +64,19 @@ class SilentHostsTest {
                         CompletableFuture::new,
                         (_, question) -> {
                             asked.add(question);
-                            return answers;
+                            return answer;
                         },
-                        silent::add);
+                        new SilentHosts.Listener() {
+                            @Override
+                            public void hostSilent(int backend) {
+                                silent.add(backend);
+                            }
+
+                            @Override
+                            public void refused(int backend) {
+                                refusing.add(backend);
+                            }
+                        });
     }
 
     @Test
@@ -94,9 +105,21 @@ class SilentHostsTest {
 
     @Test
     void databaseThatAnswersHasLostNothingButItsWatchdog() {
-        answers = true;
+        answer = SilentHosts.Answer.CONNECTION;
         hosts.look(cluster(WatchdogState.LOST, false));
 
+        assertThat(silent).isEmpty();
+    }
+
+    @Test
+    void databaseThatRefusesHasDiedWithItsWatchdogUnlessThatSaidGoodbye() {
+        answer = SilentHosts.Answer.REFUSAL;
+
+        hosts.look(cluster(WatchdogState.SHUTDOWN, false));
+        assertThat(refusing).isEmpty();
+        hosts.look(cluster(WatchdogState.LOST, false));
+
+        assertThat(refusing).containsExactly(1);
         assertThat(silent).isEmpty();
     }
 
@@ -160,8 +183,10 @@ class SilentHostsTest {
         try (ServerSocket suspended = new ServerSocket(0, 5, host)) {
             int port = suspended.getLocalPort();
 
-            assertThat(SilentHosts.answers(host, port, SilentHosts.Question.PORT)).isTrue();
-            assertThat(SilentHosts.answers(host, port, SilentHosts.Question.SERVER)).isFalse();
+            assertThat(SilentHosts.answers(host, port, SilentHosts.Question.PORT))
+                    .isEqualTo(SilentHosts.Answer.CONNECTION);
+            assertThat(SilentHosts.answers(host, port, SilentHosts.Question.SERVER))
+                    .isEqualTo(SilentHosts.Answer.NOTHING);
         }
     }
 
