@@ -122,7 +122,7 @@ public final class PoolBridge implements AutoCloseable {
                 engine.step(clock.get(), next).forEach(this::carryOut);
             } catch (InterruptedException _) {
                 return;
-            } catch (RuntimeException fault) {
+            } catch (RuntimeException | Error fault) {
                 // A bug that one event uncovers must not leave the pool without a bridge.
                 LOG.error("the bridge failed on an event", fault);
                 cluster.tell(NoticeLevel.ERROR, "the bridge failed on an event: " + fault);
