@@ -213,6 +213,17 @@ class DoctorTest {
     }
 
     @Test
+    void oneLateTokenIsNoHopLimit() throws IOException {
+        try (var node = new ExaminedNode(directory).routeTables()) {
+            node.aws.faults().add(FaultMatch.action("imds:PutToken"), new FaultEffect.Hang(), 1);
+            assertThat(node.examine(false, Duration.ofSeconds(15)))
+                    .extracting(CheckFinding::text)
+                    .isNotEmpty()
+                    .noneMatch(text -> text.contains("hop limit"));
+        }
+    }
+
+    @Test
     void aSlowEc2IsNotCalledDead() throws IOException {
         try (var node = new ExaminedNode(directory).routeTables()) {
             node.aws

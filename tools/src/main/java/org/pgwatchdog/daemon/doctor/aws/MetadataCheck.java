@@ -25,10 +25,16 @@ record MetadataCheck(AwsScene scene) {
 
     List<CheckFinding> look(TimeBudget time) {
         Duration limit = CheckLimits.share(time.limit(), CheckLimits.METADATA);
-        return switch (scene.metadata().text(INSTANCE, limit)) {
+        ApiResult<String> answer = scene.metadata().text(INSTANCE, limit);
+        boolean tokenLost = isLate(answer) && answersWithoutToken();
+        if (tokenLost) {
+            // A hop limit keeps every token away; one late answer proves nothing.
+            answer = scene.metadata().text(INSTANCE, PLAIN_MAX);
+        }
+        return switch (answer) {
             case ApiResult.Done<String>(var instance) -> answered(instance).alone();
             case ApiResult.Failed<String>(var fault) -> {
-                AwsProblem problem = problem(fault);
+                AwsProblem problem = tokenLost && isLate(answer) ? hopLimit() : problem(fault);
                 yield (needed() ? fail(problem) : warn(problem)).alone();
             }
         };
@@ -59,15 +65,21 @@ record MetadataCheck(AwsScene scene) {
         };
     }
 
-    private AwsProblem problem(ApiFault fault) {
-        if (fault.kind() == FaultKind.TIMED_OUT && answersWithoutToken()) {
-            return new AwsProblem(
-                    Code.TIMEOUT,
-                    "the metadata service answers, but its token (PUT) does not arrive: the hop limit is"
-                            + " too low for this container",
-                    "aws ec2 modify-instance-metadata-options --instance-id ID"
-                            + " --http-put-response-hop-limit 2");
-        }
+    private static boolean isLate(ApiResult<String> answer) {
+        return answer instanceof ApiResult.Failed<String>(var fault)
+                && fault.kind() == FaultKind.TIMED_OUT;
+    }
+
+    private static AwsProblem hopLimit() {
+        return new AwsProblem(
+                Code.TIMEOUT,
+                "the metadata service answers, but its token (PUT) does not arrive: the hop limit is"
+                        + " too low for this container",
+                "aws ec2 modify-instance-metadata-options --instance-id ID"
+                        + " --http-put-response-hop-limit 2");
+    }
+
+    private static AwsProblem problem(ApiFault fault) {
         AwsProblem plain = AwsProblem.of(fault);
         String remedy =
                 fault.kind() == FaultKind.DENIED
