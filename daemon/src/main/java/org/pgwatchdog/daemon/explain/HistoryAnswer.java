@@ -1,14 +1,13 @@
 package org.pgwatchdog.daemon.explain;
 
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.pgwatchdog.daemon.json.JsonIn;
+import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.peer.HistoryProvider;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 
@@ -47,11 +46,8 @@ record HistoryAnswer(Instant now, int leftOut, List<HistoryEntry> facts) {
     }
 
     byte[] toBytes() {
-        JsonObject head = new JsonObject();
-        head.addProperty("now", now.toString());
-        head.addProperty("leftOut", leftOut);
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        bytes.writeBytes(line(head));
+        bytes.writeBytes(line(new JsonOut().put("now", now).put("leftOut", leftOut).tree()));
         facts.forEach(fact -> bytes.writeBytes(line(fact.toJson())));
         return bytes.toByteArray();
     }
@@ -69,19 +65,11 @@ record HistoryAnswer(Instant now, int leftOut, List<HistoryEntry> facts) {
         if (lines.isEmpty()) {
             throw new IllegalArgumentException("nothing");
         }
-        try {
-            JsonObject head = JsonParser.parseString(lines.getFirst()).getAsJsonObject();
-            return new HistoryAnswer(
-                    HistoryEntry.moment(head.get("now")),
-                    head.get("leftOut").getAsInt(),
-                    lines.stream().skip(1).map(HistoryEntry::parse).toList());
-        } catch (JsonParseException
-                | IllegalStateException
-                | UnsupportedOperationException
-                | NullPointerException
-                | DateTimeException bad) {
-            throw new IllegalArgumentException("no answer: " + lines.getFirst(), bad);
-        }
+        JsonIn head = JsonIn.parse(lines.getFirst());
+        return new HistoryAnswer(
+                head.moment("now"),
+                head.whole("leftOut"),
+                lines.stream().skip(1).map(HistoryEntry::parse).toList());
     }
 
     private static byte[] line(JsonObject json) {

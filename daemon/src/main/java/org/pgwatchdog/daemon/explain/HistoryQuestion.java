@@ -1,11 +1,10 @@
 package org.pgwatchdog.daemon.explain;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.pgwatchdog.core.effect.NoticeLevel;
+import org.pgwatchdog.daemon.json.JsonIn;
+import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 
 /// A question to another node about its history.
@@ -54,16 +53,16 @@ sealed interface HistoryQuestion {
 
     /// The question as sent to a peer.
     default byte[] toBytes() {
-        JsonObject json = new JsonObject();
-        switch (this) {
-            case Takeovers _ -> json.addProperty("ask", "takeovers");
-            case OfBackends _ -> json.addProperty("ask", "backends");
-            case Window(long from, long until) -> {
-                json.addProperty("ask", "window");
-                json.addProperty("from", from);
-                json.addProperty("until", until);
-            }
-        }
+        JsonOut json =
+                switch (this) {
+                    case Takeovers _ -> new JsonOut().put("ask", "takeovers");
+                    case OfBackends _ -> new JsonOut().put("ask", "backends");
+                    case Window(long from, long until) ->
+                            new JsonOut()
+                                    .put("ask", "window")
+                                    .put("from", from)
+                                    .put("until", until);
+                };
         return json.toString().getBytes(StandardCharsets.UTF_8);
     }
 
@@ -72,20 +71,12 @@ sealed interface HistoryQuestion {
     /// @throws IllegalArgumentException if these bytes are not a question
     static HistoryQuestion parse(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.UTF_8);
-        try {
-            JsonObject json = JsonParser.parseString(text).getAsJsonObject();
-            return switch (json.get("ask").getAsString()) {
-                case "takeovers" -> new Takeovers();
-                case "backends" -> new OfBackends();
-                case "window" ->
-                        new Window(json.get("from").getAsLong(), json.get("until").getAsLong());
-                default -> throw new IllegalArgumentException("no question: " + text);
-            };
-        } catch (JsonParseException
-                | IllegalStateException
-                | UnsupportedOperationException
-                | NullPointerException bad) {
-            throw new IllegalArgumentException("no question: " + text, bad);
-        }
+        JsonIn json = JsonIn.parse(text);
+        return switch (json.text("ask")) {
+            case "takeovers" -> new Takeovers();
+            case "backends" -> new OfBackends();
+            case "window" -> new Window(json.wholeLong("from"), json.wholeLong("until"));
+            default -> throw new IllegalArgumentException("no question: " + text);
+        };
     }
 }

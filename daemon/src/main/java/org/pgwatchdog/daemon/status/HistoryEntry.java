@@ -1,16 +1,14 @@
 package org.pgwatchdog.daemon.status;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Optional;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.model.HybridTime;
+import org.pgwatchdog.daemon.json.JsonIn;
+import org.pgwatchdog.daemon.json.JsonOut;
 
 /// One event in a node's history.
 ///
@@ -36,7 +34,6 @@ public record HistoryEntry(
     /// The code for what the bridge says about backends and the operator's commands for them.
     public static final String BRIDGE = "BRIDGE";
 
-    private static final String TAKEOVER_KEY = "takeover";
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss.SSS");
 
     /// Maximum length of an event's text, in characters; the rest is cut off.
@@ -63,61 +60,40 @@ public record HistoryEntry(
     }
 
     public JsonObject toJson() {
-        JsonObject json = new JsonObject();
-        json.addProperty("sequence", sequence);
-        json.addProperty("at", at.toString());
-        json.addProperty("stamp", stamp.toString());
-        json.addProperty("code", code);
-        json.addProperty("level", level.name());
-        json.addProperty("text", text);
-        takeover.ifPresent(one -> json.add(TAKEOVER_KEY, one.toJson()));
-        return json;
+        return new JsonOut()
+                .put("sequence", sequence)
+                .put("at", at)
+                .put("stamp", stamp.toString())
+                .put("code", code)
+                .put("level", level.name())
+                .put("text", text)
+                .putIfPresent("takeover", takeover.map(Takeover::toJson))
+                .tree();
     }
 
     /// Reads the result of [#toJson].
     ///
     /// @throws IllegalArgumentException if `json` is not an event
     public static HistoryEntry fromJson(JsonObject json) {
-        try {
-            return new HistoryEntry(
-                    json.get("sequence").getAsLong(),
-                    moment(json.get("at")),
-                    HybridTime.parse(json.get("stamp").getAsString()),
-                    json.get("code").getAsString(),
-                    NoticeLevel.valueOf(json.get("level").getAsString()),
-                    cut(json.get("text").getAsString()),
-                    Optional.ofNullable(json.get(TAKEOVER_KEY))
-                            .map(one -> Takeover.fromJson(one.getAsJsonObject())));
-        } catch (NullPointerException
-                | IllegalStateException
-                | UnsupportedOperationException
-                | ClassCastException
-                | DateTimeException bad) {
-            throw new IllegalArgumentException("no fact: " + json, bad);
-        }
+        return of(new JsonIn(json));
     }
 
     /// Reads one line of a file or of a peer's answer.
     ///
     /// @throws IllegalArgumentException if the line is not an event
     public static HistoryEntry parse(String line) {
-        try {
-            return fromJson(JsonParser.parseString(line).getAsJsonObject());
-        } catch (JsonParseException | IllegalStateException bad) {
-            throw new IllegalArgumentException("no fact: " + line, bad);
-        }
+        return of(JsonIn.parse(line));
     }
 
-    /// Reads a time and checks that it is in a plausible range, so that later arithmetic cannot overflow.
-    ///
-    /// @throws IllegalArgumentException if it is outside the range
-    public static Instant moment(JsonElement json) {
-        Instant moment = Instant.parse(json.getAsString());
-        if (moment.isBefore(Instant.EPOCH)
-                || moment.isAfter(Instant.ofEpochMilli(HybridTime.MILLIS_MAX))) {
-            throw new IllegalArgumentException("nothing happened at " + moment);
-        }
-        return moment;
+    private static HistoryEntry of(JsonIn json) {
+        return new HistoryEntry(
+                json.wholeLong("sequence"),
+                json.moment("at"),
+                HybridTime.parse(json.text("stamp")),
+                json.text("code"),
+                NoticeLevel.valueOf(json.text("level")),
+                cut(json.text("text")),
+                json.optional("takeover", json::object).map(Takeover::of));
     }
 
     /// One line for people, with local time in `zone`.

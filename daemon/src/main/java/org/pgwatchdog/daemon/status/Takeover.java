@@ -1,12 +1,12 @@
 package org.pgwatchdog.daemon.status;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.pgwatchdog.daemon.json.JsonIn;
+import org.pgwatchdog.daemon.json.JsonOut;
 
 /// One change of leadership as this node saw it.
 ///
@@ -65,42 +65,33 @@ public record Takeover(
                                 + seconds(elect));
     }
 
-    JsonObject toJson() {
-        JsonObject json = new JsonObject();
-        json.addProperty("reason", reason);
-        json.addProperty("startedAt", startedAt.toString());
-        from.ifPresent(old -> json.addProperty("from", old));
-        json.addProperty("to", to);
-        json.addProperty("term", term);
-        json.addProperty("detectUs", micros(detect));
-        json.addProperty("electUs", micros(elect));
-        acquire.ifPresent(time -> json.addProperty("acquireUs", micros(time)));
-        return json;
+    JsonOut toJson() {
+        return new JsonOut()
+                .put("reason", reason)
+                .put("startedAt", startedAt)
+                .putIfPresent("from", from)
+                .put("to", to)
+                .put("term", term)
+                .put("detectUs", micros(detect))
+                .put("electUs", micros(elect))
+                .putIfPresent("acquireUs", acquire.map(Takeover::micros));
     }
 
     /// @throws IllegalArgumentException if `json` is not a takeover
-    static Takeover fromJson(JsonObject json) {
-        try {
-            return new Takeover(
-                    HistoryEntry.cut(json.get("reason").getAsString()),
-                    HistoryEntry.moment(json.get("startedAt")),
-                    Optional.ofNullable(json.get("from")).map(JsonElement::getAsInt),
-                    json.get("to").getAsInt(),
-                    json.get("term").getAsLong(),
-                    duration(json.get("detectUs")),
-                    duration(json.get("electUs")),
-                    Optional.ofNullable(json.get("acquireUs")).map(Takeover::duration));
-        } catch (NullPointerException
-                | IllegalStateException
-                | UnsupportedOperationException
-                | ArithmeticException
-                | DateTimeException bad) {
-            throw new IllegalArgumentException("no takeover: " + json, bad);
-        }
+    static Takeover of(JsonIn json) {
+        return new Takeover(
+                HistoryEntry.cut(json.text("reason")),
+                json.moment("startedAt"),
+                json.optional("from", json::whole),
+                json.whole("to"),
+                json.wholeLong("term"),
+                phase(json.wholeLong("detectUs")),
+                phase(json.wholeLong("electUs")),
+                json.optional("acquireUs", json::wholeLong).map(Takeover::phase));
     }
 
-    private static Duration duration(JsonElement micros) {
-        Duration time = Duration.ofNanos(Math.multiplyExact(micros.getAsLong(), NANOS_PER_MICRO));
+    private static Duration phase(long micros) {
+        Duration time = Duration.ofNanos(TimeUnit.MICROSECONDS.toNanos(micros));
         if (time.isNegative() || time.compareTo(PHASE_MAX) > 0) {
             throw new IllegalArgumentException("no phase lasts " + time);
         }
