@@ -1,7 +1,5 @@
 package org.pgwatchdog.daemon.explain;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -85,20 +83,10 @@ public final class TakeoverReport implements HistoryProvider {
     }
 
     private static ControlAnswer list(List<ClusterTakeover> takeovers) {
-        JsonArray json = new JsonArray();
-        takeovers.forEach(takeover -> json.add(summary(takeover)));
-        return new ControlAnswer(true, TimelineText.list(takeovers, ZoneId.systemDefault()), json);
-    }
-
-    private static JsonObject summary(ClusterTakeover takeover) {
-        JsonObject json = new JsonObject();
-        takeover.from().ifPresent(from -> json.addProperty("from", from));
-        json.addProperty("to", takeover.to());
-        json.addProperty("term", takeover.term());
-        json.addProperty("began", takeover.main().takeover().startedAt().toString());
-        json.addProperty("reason", takeover.reason());
-        json.add("phasesUs", TimelineJson.phases(takeover.main().takeover()));
-        return json;
+        return new ControlAnswer(
+                true,
+                TimelineText.list(takeovers, ZoneId.systemDefault()),
+                TimelineJson.list(takeovers));
     }
 
     private ControlAnswer explain(

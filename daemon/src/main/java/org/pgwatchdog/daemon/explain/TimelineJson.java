@@ -1,8 +1,12 @@
 package org.pgwatchdog.daemon.explain;
 
-import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.status.Takeover;
 
 /// The explanation of a takeover as JSON for programs: the data of [TimelineText] without its sentences.
@@ -11,82 +15,82 @@ final class TimelineJson {
 
     static JsonObject of(MergedTimeline timeline, CollectedHistories histories) {
         ClusterTakeover takeover = timeline.takeover();
-        Takeover measured = takeover.main().takeover();
-        JsonObject json = new JsonObject();
-        takeover.from().ifPresent(from -> json.addProperty("from", from));
-        json.addProperty("to", takeover.to());
-        json.addProperty("term", takeover.term());
-        json.addProperty("reason", takeover.reason());
-        json.addProperty("began", timeline.began().toString());
-        json.add("phasesUs", phases(measured));
-        json.add("nodes", nodes(timeline, histories));
-        json.add("lines", lines(timeline));
-        json.addProperty("leftOut", timeline.leftOut());
-        return json;
+        return new JsonOut()
+                .putIfPresent("from", takeover.from())
+                .put("to", takeover.to())
+                .put("term", takeover.term())
+                .put("reason", takeover.reason())
+                .put("began", timeline.began())
+                .put("phasesUs", phases(takeover.main().takeover()))
+                .put("nodes", nodes(timeline, histories))
+                .put("lines", timeline.lines().stream().map(TimelineJson::line).toList())
+                .put("leftOut", timeline.leftOut())
+                .tree();
     }
 
-    static JsonObject phases(Takeover measured) {
-        JsonObject phases = new JsonObject();
-        phases.addProperty("detect", micros(measured.detect()));
-        phases.addProperty("elect", micros(measured.elect()));
-        measured.acquire().ifPresent(time -> phases.addProperty("acquire", micros(time)));
-        return phases;
+    /// The takeovers that can be explained, one short object each.
+    static JsonElement list(List<ClusterTakeover> takeovers) {
+        return JsonOut.element(takeovers.stream().map(TimelineJson::summary).toList());
     }
 
-    private static JsonArray nodes(MergedTimeline timeline, CollectedHistories histories) {
-        JsonArray nodes = new JsonArray();
-        for (PeerHistory peerHistory : histories.witnesses()) {
-            JsonObject node = node(peerHistory.id(), peerHistory.name());
-            node.addProperty("clockAheadUs", micros(peerHistory.ahead()));
-            node.addProperty("clockUnsureUs", micros(peerHistory.unsure()));
-            timeline.takeover().views().stream()
-                    .filter(view -> view.node() == peerHistory.id())
-                    .map(ClusterTakeover.View::takeover)
-                    .forEach(view -> {
-                        if (view.from().isPresent()) {
-                            node.addProperty(
-                                    "gaveUpUs",
-                                    micros(
-                                            Duration.between(
-                                                    timeline.began(),
-                                                    peerHistory.corrected(view.givenUpAt()))));
-                        }
-                        node.addProperty(
-                                "knewUs",
-                                micros(
-                                        Duration.between(
-                                                timeline.began(),
-                                                peerHistory.corrected(view.electedAt()))));
-                        node.addProperty("reason", view.reason());
-                    });
-            nodes.add(node);
-        }
+    private static JsonOut summary(ClusterTakeover takeover) {
+        return new JsonOut()
+                .putIfPresent("from", takeover.from())
+                .put("to", takeover.to())
+                .put("term", takeover.term())
+                .put("began", takeover.main().takeover().startedAt())
+                .put("reason", takeover.reason())
+                .put("phasesUs", phases(takeover.main().takeover()));
+    }
+
+    private static JsonOut phases(Takeover measured) {
+        return new JsonOut()
+                .put("detect", micros(measured.detect()))
+                .put("elect", micros(measured.elect()))
+                .putIfPresent("acquire", measured.acquire().map(TimelineJson::micros));
+    }
+
+    private static List<JsonOut> nodes(MergedTimeline timeline, CollectedHistories histories) {
+        List<JsonOut> nodes = new ArrayList<>();
+        histories.witnesses().forEach(witness -> nodes.add(witness(timeline, witness)));
         for (PeerHistory.Missing missing : histories.missing()) {
-            JsonObject node = node(missing.id(), missing.name());
-            node.addProperty("missing", missing.why());
-            nodes.add(node);
+            nodes.add(node(missing.id(), missing.name()).put("missing", missing.why()));
         }
         return nodes;
     }
 
-    private static JsonObject node(int id, String name) {
-        JsonObject node = new JsonObject();
-        node.addProperty("id", id);
-        node.addProperty("name", name);
+    private static JsonOut witness(MergedTimeline timeline, PeerHistory witness) {
+        JsonOut node =
+                node(witness.id(), witness.name())
+                        .put("clockAheadUs", micros(witness.ahead()))
+                        .put("clockUnsureUs", micros(witness.unsure()));
+        for (ClusterTakeover.View view : timeline.takeover().views()) {
+            if (view.node() == witness.id()) {
+                Takeover seen = view.takeover();
+                if (seen.from().isPresent()) {
+                    node.put("gaveUpUs", since(timeline, witness.corrected(seen.givenUpAt())));
+                }
+                node.put("knewUs", since(timeline, witness.corrected(seen.electedAt())))
+                        .put("reason", seen.reason());
+            }
+        }
         return node;
     }
 
-    private static JsonArray lines(MergedTimeline timeline) {
-        JsonArray lines = new JsonArray();
-        for (MergedTimeline.Line line : timeline.lines()) {
-            JsonObject json = new JsonObject();
-            json.addProperty("sinceUs", micros(line.since()));
-            json.addProperty("phase", line.phase().label());
-            json.addProperty("node", line.node());
-            json.add("fact", line.fact().toJson());
-            lines.add(json);
-        }
-        return lines;
+    private static JsonOut node(int id, String name) {
+        return new JsonOut().put("id", id).put("name", name);
+    }
+
+    private static JsonOut line(MergedTimeline.Line line) {
+        return new JsonOut()
+                .put("sinceUs", micros(line.since()))
+                .put("phase", line.phase().label())
+                .put("node", line.node())
+                .put("fact", line.fact().toJson());
+    }
+
+    private static long since(MergedTimeline timeline, Instant moment) {
+        return micros(Duration.between(timeline.began(), moment));
     }
 
     private static long micros(Duration duration) {

@@ -1,15 +1,16 @@
 package org.pgwatchdog.daemon.status;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pgwatchdog.daemon.json.JsonOut;
 
 /// Summarizes the last 24 hours from one node's events: when this node or a reporting peer could not reach pgpool
 /// through the virtual IP, when this node saw no node that held the address, repairs, suspicions, and starts of this
@@ -29,8 +30,8 @@ public final class LastDay {
             Pattern.compile("from \\[(STANDBY|LEADER)] to \\[(?!SHUTDOWN)");
 
     private final Instant begin;
-    private final JsonArray outages = new JsonArray();
-    private final JsonArray events = new JsonArray();
+    private final List<JsonOut> outages = new ArrayList<>();
+    private final List<JsonOut> events = new ArrayList<>();
     private final Map<String, HistoryEntry> open = new LinkedHashMap<>();
     private boolean follows;
 
@@ -48,12 +49,12 @@ public final class LastDay {
         LastDay day = new LastDay(first.isAfter(dayAgo) ? first : dayAgo);
         facts.forEach(day::take);
         day.open.keySet().stream().toList().forEach(who -> day.close(who, Optional.empty()));
-        JsonObject json = new JsonObject();
-        json.addProperty("since", day.begin.toString());
-        json.addProperty("until", now.toString());
-        json.add("unreachable", day.outages);
-        json.add("events", day.events);
-        return json;
+        return new JsonOut()
+                .put("since", day.begin)
+                .put("until", now)
+                .put("unreachable", day.outages)
+                .put("events", day.events)
+                .tree();
     }
 
     private void take(HistoryEntry fact) {
@@ -112,26 +113,22 @@ public final class LastDay {
         if (fact == null || until.filter(end -> !end.isAfter(begin)).isPresent()) {
             return;
         }
-        JsonObject outage = new JsonObject();
-        outage.addProperty("who", who);
-        outage.addProperty("from", (fact.at().isBefore(begin) ? begin : fact.at()).toString());
-        until.ifPresent(end -> outage.addProperty("until", end.toString()));
-        outage.addProperty(
-                "text",
+        String text =
                 who.equals(NOBODY)
                         ? "no node had the address, as far as this node saw"
-                        : fact.text());
-        outages.add(outage);
+                        : fact.text();
+        outages.add(
+                new JsonOut()
+                        .put("who", who)
+                        .put("from", fact.at().isBefore(begin) ? begin : fact.at())
+                        .putIfPresent("until", until)
+                        .put("text", text));
     }
 
     private void note(HistoryEntry fact, String kind) {
         if (fact.at().isBefore(begin)) {
             return;
         }
-        JsonObject event = new JsonObject();
-        event.addProperty("at", fact.at().toString());
-        event.addProperty("kind", kind);
-        event.addProperty("text", fact.text());
-        events.add(event);
+        events.add(new JsonOut().put("at", fact.at()).put("kind", kind).put("text", fact.text()));
     }
 }
