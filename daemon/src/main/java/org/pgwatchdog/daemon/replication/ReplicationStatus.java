@@ -1,12 +1,11 @@
 package org.pgwatchdog.daemon.replication;
 
-import com.google.gson.stream.JsonWriter;
-import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
@@ -43,14 +42,8 @@ public record ReplicationStatus(List<Report> reports, Optional<String> vacancy) 
                 : OptionalLong.empty();
     }
 
-    /// Writes the member `replication` of a backend.
-    public void write(JsonWriter json, int backend) throws IOException {
-        json.name("replication");
-        Report report = of(backend).orElse(null);
-        if (report == null) {
-            json.nullValue();
-            return;
-        }
+    /// The member `replication` of a backend in the status document.
+    public JsonOut toJson(Report report) {
         int source = report.receiver().source();
         Optional<Report.Slot> slot =
                 primary().stream()
@@ -59,27 +52,24 @@ public record ReplicationStatus(List<Report> reports, Optional<String> vacancy) 
                                 one.name()
                                         .equals(
                                                 report.receiver().slot().isEmpty()
-                                                        ? Slots.of(backend)
+                                                        ? Slots.of(report.backend())
                                                         : report.receiver().slot()))
                         .findFirst();
-        json.beginObject();
-        json.name("state").value(word(report.state()));
-        json.name("timeline").value(report.timeline() > 0 ? report.timeline() : null);
-        json.name("follows").value(source >= 0 ? source : null);
-        json.name("streaming").value(report.receiver().streams());
-        json.name("slot").value(slot.map(Report.Slot::name).orElse(null));
-        json.name("slotBytes").value(slot.map(Report.Slot::keptBytes).orElse(null));
-        json.name("trouble");
-        if (report.trouble().isNone()) {
-            json.nullValue();
-        } else {
-            json.beginObject();
-            json.name("code").value(word(report.trouble().code()));
-            json.name("cause").value(HistoryEntry.plain(report.trouble().cause()));
-            json.name("remedy").value(HistoryEntry.plain(report.trouble().remedy()));
-            json.endObject();
-        }
-        json.endObject();
+        return new JsonOut()
+                .put("state", word(report.state()))
+                .put("timeline", report.timeline() > 0 ? report.timeline() : null)
+                .put("follows", source >= 0 ? source : null)
+                .put("streaming", report.receiver().streams())
+                .put("slot", slot.map(Report.Slot::name))
+                .put("slotBytes", slot.map(Report.Slot::keptBytes))
+                .put("trouble", report.trouble().isNone() ? null : troubleJson(report));
+    }
+
+    private static JsonOut troubleJson(Report report) {
+        return new JsonOut()
+                .put("code", word(report.trouble().code()))
+                .put("cause", HistoryEntry.plain(report.trouble().cause()))
+                .put("remedy", HistoryEntry.plain(report.trouble().remedy()));
     }
 
     private static String word(Enum<?> value) {

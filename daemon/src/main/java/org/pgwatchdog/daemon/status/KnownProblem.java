@@ -1,8 +1,6 @@
 package org.pgwatchdog.daemon.status;
 
-import com.google.gson.stream.JsonWriter;
-import java.io.IOException;
-import java.util.List;
+import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.vip.drift.Finding;
 
 /// A problem with the virtual IP or its surroundings, for people and machines.
@@ -21,21 +19,7 @@ public record KnownProblem(int code, String cause, String remedy) {
         return "[" + code + "] " + cause + (remedy.isEmpty() ? "" : "; " + remedy);
     }
 
-    /// Writes the members into a JSON object that is already open.
-    void writeMembers(JsonWriter json) throws IOException {
-        json.name("code").value(code);
-        json.name("cause").value(cause);
-        json.name("remedy").value(remedy.isEmpty() ? null : remedy);
-    }
-
-    /// Writes the problems as an array of objects.
-    static void write(JsonWriter json, List<KnownProblem> problems) throws IOException {
-        json.beginArray();
-        for (KnownProblem problem : problems) {
-            json.beginObject();
-            problem.writeMembers(json);
-            json.endObject();
-        }
-        json.endArray();
+    JsonOut toJson() {
+        return new JsonOut().put("code", code).put("cause", cause).putOrNull("remedy", remedy);
     }
 }

@@ -1,22 +1,20 @@
 package org.pgwatchdog.daemon.status;
 
-import com.google.gson.stream.JsonWriter;
-import java.io.IOException;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.WatchdogState;
+import org.pgwatchdog.daemon.json.JsonOut;
 
 /// The JSON of the status members that exist only for clusters of Pgpool-II 3.3 and 3.4.
 final class LegacyText {
     private LegacyText() {}
 
-    static void write(JsonWriter json, ClusterSnapshot.LegacyStanding standing) throws IOException {
-        json.beginObject();
-        json.name("phase").value(standing.phase());
-        json.name("why").value(standing.why());
-        json.name("lockHolder").value(standing.lockHolder());
-        json.name("interlocking").value(standing.interlocking());
-        json.name("recovery").value(standing.recovery());
-        json.endObject();
+    static JsonOut of(ClusterSnapshot.LegacyStanding standing) {
+        return new JsonOut()
+                .put("phase", standing.phase())
+                .put("why", standing.why())
+                .put("lockHolder", standing.lockHolder())
+                .put("interlocking", standing.interlocking())
+                .put("recovery", standing.recovery());
     }
 
     /// The status word that `pcp_watchdog_info` of 3.3 and 3.4 uses.

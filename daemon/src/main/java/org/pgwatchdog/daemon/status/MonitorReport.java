@@ -2,6 +2,7 @@ package org.pgwatchdog.daemon.status;
 
 import java.time.Instant;
 import java.util.Optional;
+import org.pgwatchdog.daemon.json.JsonOut;
 
 /// The state of one monitor of the virtual IP, for people and machines.
 ///
@@ -29,5 +30,19 @@ public record MonitorReport(
 
     public boolean ok() {
         return state.equals("ok");
+    }
+
+    JsonOut toJson() {
+        return new JsonOut()
+                .put("name", name)
+                .put("kind", kind)
+                .putOrNull("target", target)
+                .put("state", state)
+                .put("since", since)
+                .put("checkedAt", checkedAt)
+                .put("code", problem.map(KnownProblem::code))
+                .put("detail", detail)
+                .putOrNull("remedy", problem.map(KnownProblem::remedy).orElse(""))
+                .put("lastProblem", last.map(past -> past.problem().toJson().put("at", past.at())));
     }
 }

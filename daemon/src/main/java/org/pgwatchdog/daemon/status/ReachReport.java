@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.daemon.json.JsonOut;
 
 /// What this node can reach: pgpool through the virtual IP, hosts outside the cluster, and the state of its
 /// availability zone.
@@ -32,7 +33,14 @@ public record ReachReport(
     /// @param ok false after several failed attempts
     /// @param since when this result began
     /// @param latency the duration of its last successful attempt
-    public record Peer(boolean ok, Instant since, Optional<Duration> latency) {}
+    public record Peer(boolean ok, Instant since, Optional<Duration> latency) {
+        JsonOut toJson() {
+            return new JsonOut()
+                    .put("ok", ok)
+                    .put("since", since)
+                    .put("latencyMs", latency.map(ReachReport::millis));
+        }
+    }
 
     /// The last attempt to reach pgpool through the virtual IP.
     ///
@@ -46,7 +54,17 @@ public record ReachReport(
             Instant since,
             Optional<Duration> latency,
             Optional<String> via,
-            Optional<String> error) {}
+            Optional<String> error) {
+        JsonOut toJson() {
+            return new JsonOut()
+                    .put("ok", ok)
+                    .put("checkedAt", checkedAt)
+                    .put("since", since)
+                    .put("latencyMs", latency.map(ReachReport::millis))
+                    .put("via", via)
+                    .put("error", error);
+        }
+    }
 
     /// The availability zone as AWS reports it.
     ///
@@ -67,10 +85,31 @@ public record ReachReport(
         public Zone {
             messages = List.copyOf(messages);
         }
+
+        JsonOut toJson() {
+            return new JsonOut()
+                    .putOrNull("name", name)
+                    .put("state", state)
+                    .put("messages", messages)
+                    .put("checkedAt", checkedAt)
+                    .put("since", since)
+                    .put("error", error)
+                    .put("code", problem.map(KnownProblem::code))
+                    .put("remedy", problem.map(KnownProblem::remedy));
+        }
     }
 
     /// The hosts outside the cluster (`np_targets`).
     ///
     /// @param detail the observation at the last change; empty before the first one
-    public record Outside(boolean reached, Optional<Instant> since, String detail) {}
+    public record Outside(boolean reached, Optional<Instant> since, String detail) {
+        JsonOut toJson() {
+            return new JsonOut().put("reached", reached).put("since", since).put("detail", detail);
+        }
+    }
+
+    /// In milliseconds, with two decimals.
+    private static double millis(Duration latency) {
+        return Math.round(latency.toNanos() / 1e6 * 100) / 100.0;
+    }
 }

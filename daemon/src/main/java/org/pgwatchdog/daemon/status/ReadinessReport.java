@@ -2,6 +2,7 @@ package org.pgwatchdog.daemon.status;
 
 import java.time.Instant;
 import java.util.List;
+import org.pgwatchdog.daemon.json.JsonOut;
 
 /// Whether one method could raise the virtual IP on this node now, for people and machines.
 ///
@@ -17,5 +18,14 @@ public record ReadinessReport(
 
     public boolean ready() {
         return problems.isEmpty();
+    }
+
+    JsonOut toJson() {
+        return new JsonOut()
+                .put("method", method)
+                .put("ready", ready())
+                .put("since", since)
+                .put("checkedAt", checkedAt)
+                .put("problems", problems.stream().map(KnownProblem::toJson).toList());
     }
 }

@@ -1,9 +1,5 @@
 package org.pgwatchdog.daemon.status;
 
-import com.google.gson.stream.JsonWriter;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -13,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.pgwatchdog.core.model.BackendState;
 import org.pgwatchdog.core.model.BackendStatuses;
@@ -22,6 +19,7 @@ import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.core.model.PoolConfig;
 import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.core.model.WitnessStanding;
+import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.replication.ReplicationStatus;
 import org.pgwatchdog.lifecheck.detect.Suspicion;
 import org.pgwatchdog.vip.Region;
@@ -90,131 +88,117 @@ public record StatusDocument(
 
     /// The document as one line of JSON.
     public String toJson() {
-        StringWriter text = new StringWriter();
-        try (JsonWriter json = new JsonWriter(text)) {
-            json.setSerializeNulls(true);
-            json.beginObject();
-            json.name("version").value(version);
-            json.name("at").value(at.toString());
-            json.name("protocol").value(cluster.legacy().isPresent() ? 3 : 4);
-            writeLocal(json);
-            writeLeader(json);
-            writeQuorum(json);
-            writeVip(json);
-            json.name("paused").value(cluster.paused());
-            json.name("nodes").beginArray();
-            for (NodeSnapshot node : cluster.nodes()) {
-                writeNode(json, node);
-            }
-            json.endArray();
-            writeLegacy(json);
-            writeBackends(json);
-            writeTakeover(json);
-            json.name("problems").beginArray();
-            for (String problem : problems) {
-                json.value(problem);
-            }
-            json.endArray();
-            json.endObject();
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-        return text.toString();
+        return new JsonOut()
+                .put("version", version)
+                .put("at", at)
+                .put("protocol", cluster.legacy().isPresent() ? 3 : 4)
+                .put("local", localJson(cluster.localNode()))
+                .put(
+                        "leader",
+                        cluster.leader()
+                                .flatMap(id -> cluster.node(id.value()))
+                                .map(this::leaderJson))
+                .put("quorum", quorumJson())
+                .put("vip", vipJson())
+                .put("zone", vip.reach().zone().map(ReachReport.Zone::toJson))
+                .put("outside", vip.reach().outside().map(ReachReport.Outside::toJson))
+                .put("paused", cluster.paused())
+                .put("nodes", cluster.nodes().stream().map(this::nodeJson).toList())
+                .putIfPresent("legacy", cluster.legacy().map(LegacyText::of))
+                .put(
+                        "backends",
+                        IntStream.range(0, backends.configured().size())
+                                .mapToObj(this::backendJson)
+                                .toList())
+                .put("noPrimary", backends.replication().vacancy().map(HistoryEntry::plain))
+                .put("lastTakeover", lastTakeover.map(StatusDocument::takeoverJson))
+                .put("problems", problems)
+                .toString();
     }
 
-    private void writeLocal(JsonWriter json) throws IOException {
-        NodeSnapshot local = cluster.localNode();
-        json.name("local").beginObject();
-        json.name("id").value(local.id().value());
-        json.name("name").value(local.name());
-        json.name("state").value(local.state().label());
-        json.name("code").value(local.state().code());
-        json.name("role").value(roleOf(cluster, local));
-        json.endObject();
+    private JsonOut localJson(NodeSnapshot local) {
+        return new JsonOut()
+                .put("id", local.id().value())
+                .put("name", local.name())
+                .put("state", local.state().label())
+                .put("code", local.state().code())
+                .put("role", roleOf(cluster, local));
     }
 
-    private void writeLeader(JsonWriter json) throws IOException {
-        Optional<NodeSnapshot> leader = cluster.leader().flatMap(id -> cluster.node(id.value()));
-        json.name("leader");
-        if (leader.isEmpty()) {
-            json.nullValue();
-            return;
-        }
-        json.beginObject();
-        json.name("id").value(leader.get().id().value());
-        json.name("name").value(leader.get().name());
-        json.name("since").value(at.minus(leader.get().inState()).toString());
-        json.name("term").value(cluster.term());
-        json.endObject();
+    private JsonOut leaderJson(NodeSnapshot leader) {
+        return new JsonOut()
+                .put("id", leader.id().value())
+                .put("name", leader.name())
+                .put("since", at.minus(leader.inState()))
+                .put("term", cluster.term());
     }
 
-    private void writeQuorum(JsonWriter json) throws IOException {
-        json.name("quorum").beginObject();
-        json.name("state").value(cluster.quorum().label());
-        json.name("code").value(cluster.quorum().code());
-        json.name("required").value(cluster.votesRequired());
-        json.name("members").value(cluster.memberRemoteCount() + 1L);
-        json.name("standbys").value(cluster.standbyCount());
-        if (cluster.witness().isPresent()) {
-            WitnessStanding witness = cluster.witness().get();
-            json.name("witnessStore").beginObject();
-            json.name("ready").value(witness.ready());
-            json.name("trouble").value(witness.trouble().orElse(null));
-            json.name("supports").value(witness.supports());
-            json.name("behind").value(witness.behind());
-            json.endObject();
-        }
-        json.endObject();
+    private JsonOut quorumJson() {
+        return new JsonOut()
+                .put("state", cluster.quorum().label())
+                .put("code", cluster.quorum().code())
+                .put("required", cluster.votesRequired())
+                .put("members", cluster.memberRemoteCount() + 1L)
+                .put("standbys", cluster.standbyCount())
+                .putIfPresent("witnessStore", cluster.witness().map(StatusDocument::witnessJson));
     }
 
-    private void writeVip(JsonWriter json) throws IOException {
-        json.name("vip").beginObject();
-        json.name("address").value(vip.address().isEmpty() ? null : vip.address());
-        json.name("method").value(vip.method());
-        json.name("held").value(vip.held());
-        json.name("leaseRemainingMs").value(millis(vip.leaseRemaining()));
-        json.name("escalated").value(cluster.escalated());
-        json.name("phase").value(cluster.vip().name().toLowerCase(Locale.ROOT));
-        json.name("lastError").value(vip.lastError().orElse(null));
-        writeTrouble(json, "disagreement", DelegateIps.disagreement(cluster));
-        json.name("reachable");
-        ReachText.writeVip(json, vip.reach().vip());
-        MonitorText.write(json, vip);
-        json.name("region").value(vip.region().map(Region::name).orElse(null));
-        json.name("regionFrom").value(vip.region().map(Region::origin).orElse(null));
-        json.endObject();
-        ReachText.writeSurroundings(json, vip.reach());
+    private static JsonOut witnessJson(WitnessStanding witness) {
+        return new JsonOut()
+                .put("ready", witness.ready())
+                .put("trouble", witness.trouble())
+                .put("supports", witness.supports())
+                .put("behind", witness.behind());
     }
 
-    private void writeNode(JsonWriter json, NodeSnapshot node) throws IOException {
-        json.beginObject();
-        json.name("id").value(node.id().value());
-        json.name("name").value(node.name());
-        json.name("host").value(node.address().host());
-        json.name("wdPort").value(node.address().wdPort());
-        json.name("pgpoolPort").value(node.address().pgpoolPort());
-        json.name("priority").value(node.priority());
-        json.name("delegateIp").value(node.delegateIp().isEmpty() ? null : node.delegateIp());
-        json.name("state").value(node.state().label());
-        json.name("code").value(node.state().code());
-        json.name("role").value(roleOf(cluster, node));
-        json.name("membership").value(node.membership().label());
-        json.name("lostReason").value(node.lostReason().map(lost -> lost.label()).orElse(null));
-        json.name("lastHeardMs").value(millis(node.lastHeard()));
-        json.name("heardMs").value(millis(heardOf(node)));
-        writeSuspicion(json, suspicionOf(node));
-        json.name("pgpoolUp").value(pgpoolUpOf(node).orElse(null));
-        json.name("inStateMs").value(node.inState().toMillis());
-        json.name("reachable").value(node.reachable());
-        json.name("vipReachable");
-        ReachText.writePeer(json, vipReachOf(node));
-        json.name("kind").value(node.kind().label());
-        json.name("version").value(node.version().isEmpty() ? null : node.version());
-        writeTrouble(json, "releaseTrouble", ReleaseTroubles.of(node, cluster.nodes()));
-        if (cluster.legacy().isPresent()) {
-            json.name("legacyStatus").value(LegacyText.statusOf(node.state()));
-        }
-        json.endObject();
+    private JsonOut vipJson() {
+        Optional<Trouble> disagreement = DelegateIps.disagreement(cluster);
+        return new JsonOut()
+                .putOrNull("address", vip.address())
+                .put("method", vip.method())
+                .put("held", vip.held())
+                .put("leaseRemainingMs", vip.leaseRemaining().map(Duration::toMillis))
+                .put("escalated", cluster.escalated())
+                .put("phase", cluster.vip().name().toLowerCase(Locale.ROOT))
+                .put("lastError", vip.lastError())
+                .put("disagreement", disagreement.map(Trouble::cause))
+                .put("disagreementRemedy", disagreement.map(Trouble::remedy))
+                .put("reachable", vip.reach().vip().map(ReachReport.Vip::toJson))
+                .put("monitors", vip.monitors().stream().map(MonitorReport::toJson).toList())
+                .put("readiness", vip.readiness().stream().map(ReadinessReport::toJson).toList())
+                .put("region", vip.region().map(Region::name))
+                .put("regionFrom", vip.region().map(Region::origin));
+    }
+
+    private JsonOut nodeJson(NodeSnapshot node) {
+        Optional<Trouble> release = ReleaseTroubles.of(node, cluster.nodes());
+        return new JsonOut()
+                .put("id", node.id().value())
+                .put("name", node.name())
+                .put("host", node.address().host())
+                .put("wdPort", node.address().wdPort())
+                .put("pgpoolPort", node.address().pgpoolPort())
+                .put("priority", node.priority())
+                .putOrNull("delegateIp", node.delegateIp())
+                .put("state", node.state().label())
+                .put("code", node.state().code())
+                .put("role", roleOf(cluster, node))
+                .put("membership", node.membership().label())
+                .put("lostReason", node.lostReason().map(lost -> lost.label()))
+                .put("lastHeardMs", node.lastHeard().map(Duration::toMillis))
+                .put("heardMs", heardOf(node).map(Duration::toMillis))
+                .put("suspicion", suspicionOf(node).map(StatusDocument::suspicionJson))
+                .put("pgpoolUp", pgpoolUpOf(node))
+                .put("inStateMs", node.inState().toMillis())
+                .put("reachable", node.reachable())
+                .put("vipReachable", vipReachOf(node).map(ReachReport.Peer::toJson))
+                .put("kind", node.kind().label())
+                .putOrNull("version", node.version())
+                .put("releaseTrouble", release.map(Trouble::cause))
+                .put("releaseTroubleRemedy", release.map(Trouble::remedy))
+                .putIfPresent(
+                        "legacyStatus",
+                        cluster.legacy().map(_ -> LegacyText.statusOf(node.state())));
     }
 
     /// The time since the last packet or heartbeat from a node. A healthy standby may send nothing but heartbeats for
@@ -241,17 +225,10 @@ public record StatusDocument(
                 : Optional.empty();
     }
 
-    private static void writeSuspicion(JsonWriter json, Optional<Suspicion> known)
-            throws IOException {
-        json.name("suspicion");
-        if (known.isEmpty()) {
-            json.nullValue();
-            return;
-        }
-        json.beginObject();
-        json.name("suspected").value(known.get().suspected());
-        json.name("phi").value(Math.round(known.get().phi() * 100) / 100.0);
-        json.endObject();
+    private static JsonOut suspicionJson(Suspicion suspicion) {
+        return new JsonOut()
+                .put("suspected", suspicion.suspected())
+                .put("phi", Math.round(suspicion.phi() * 100) / 100.0);
     }
 
     /// Whether a node reaches pgpool through the virtual IP: own observation for this node, reports for the others.
@@ -263,39 +240,18 @@ public record StatusDocument(
                 : Optional.ofNullable(vip.reach().peers().get(node.id()));
     }
 
-    /// Writes the cause as the member `name` and the remedy as the member with the suffix `Remedy`.
-    private static void writeTrouble(JsonWriter json, String name, Optional<Trouble> known)
-            throws IOException {
-        json.name(name).value(known.map(Trouble::cause).orElse(null));
-        json.name(name + "Remedy").value(known.map(Trouble::remedy).orElse(null));
-    }
-
-    private void writeLegacy(JsonWriter json) throws IOException {
-        if (cluster.legacy().isPresent()) {
-            json.name("legacy");
-            LegacyText.write(json, cluster.legacy().get());
-        }
-    }
-
-    private void writeBackends(JsonWriter json) throws IOException {
-        json.name("backends").beginArray();
-        Optional<BackendStatuses> known = cluster.backends();
-        for (int id = 0; id < backends.configured().size(); id++) {
-            PoolConfig.Backend backend = backends.configured().get(id);
-            json.beginObject();
-            json.name("id").value(id);
-            json.name("host").value(backend.host());
-            json.name("port").value(backend.port());
-            json.name("status").value(statusOf(id));
-            json.name("role").value(known.isEmpty() ? "unknown" : roleOf(known.get(), id));
-            OptionalLong lag = backends.lagBytes().apply(id);
-            json.name("lagBytes").value(lag.isPresent() ? lag.getAsLong() : null);
-            backends.replication().write(json, id);
-            json.endObject();
-        }
-        json.endArray();
-        json.name("noPrimary")
-                .value(backends.replication().vacancy().map(HistoryEntry::plain).orElse(null));
+    private JsonOut backendJson(int id) {
+        PoolConfig.Backend backend = backends.configured().get(id);
+        return new JsonOut()
+                .put("id", id)
+                .put("host", backend.host())
+                .put("port", backend.port())
+                .put("status", statusOf(id))
+                .put("role", cluster.backends().map(known -> roleOf(known, id)).orElse("unknown"))
+                .put("lagBytes", backends.lagBytes().apply(id))
+                .put(
+                        "replication",
+                        backends.replication().of(id).map(backends.replication()::toJson));
     }
 
     /// In the words of `pcp_node_info`.
@@ -325,26 +281,17 @@ public record StatusDocument(
                 .orElse("unknown");
     }
 
-    private void writeTakeover(JsonWriter json) throws IOException {
-        json.name("lastTakeover");
-        if (lastTakeover.isEmpty()) {
-            json.nullValue();
-            return;
-        }
-        Takeover takeover = lastTakeover.get();
-        json.beginObject();
-        json.name("reason").value(takeover.reason());
-        json.name("startedAt").value(takeover.startedAt().toString());
-        json.name("from").value(takeover.from().orElse(null));
-        json.name("to").value(takeover.to());
-        json.name("phasesMs").beginObject();
-        json.name("detect").value(takeover.detect().toMillis());
-        json.name("elect").value(takeover.elect().toMillis());
-        json.name("acquire").value(millis(takeover.acquire()));
-        json.endObject().endObject();
-    }
-
-    private static @org.jspecify.annotations.Nullable Number millis(Optional<Duration> duration) {
-        return duration.map(Duration::toMillis).orElse(null);
+    private static JsonOut takeoverJson(Takeover takeover) {
+        JsonOut phases =
+                new JsonOut()
+                        .put("detect", takeover.detect().toMillis())
+                        .put("elect", takeover.elect().toMillis())
+                        .put("acquire", takeover.acquire().map(Duration::toMillis));
+        return new JsonOut()
+                .put("reason", takeover.reason())
+                .put("startedAt", takeover.startedAt())
+                .put("from", takeover.from())
+                .put("to", takeover.to())
+                .put("phasesMs", phases);
     }
 }
