@@ -2,9 +2,8 @@ package org.pgwatchdog.daemon.control;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
+import org.pgwatchdog.daemon.json.JsonIn;
+import org.pgwatchdog.daemon.json.JsonOut;
 
 /// The daemon's answer to a [ControlRequest].
 ///
@@ -26,11 +25,7 @@ public record ControlAnswer(boolean done, String text, JsonElement data) {
 
     /// The answer as one line of JSON, without the newline.
     public String toJson() {
-        JsonObject json = new JsonObject();
-        json.addProperty("done", done);
-        json.addProperty("text", text);
-        json.add("data", data);
-        return json.toString();
+        return new JsonOut().put("done", done).put("text", text).put("data", data).toString();
     }
 
     /// Reads one line of JSON.
@@ -38,13 +33,12 @@ public record ControlAnswer(boolean done, String text, JsonElement data) {
     /// @throws IllegalArgumentException if the line is not an answer
     public static ControlAnswer parse(String line) {
         try {
-            JsonObject json = JsonParser.parseString(line).getAsJsonObject();
-            JsonElement data = json.get("data");
+            JsonIn json = JsonIn.parse(line);
             return new ControlAnswer(
-                    json.get("done").getAsBoolean(),
-                    json.get("text").getAsString(),
-                    data == null ? JsonNull.INSTANCE : data);
-        } catch (JsonParseException | IllegalStateException | NullPointerException bad) {
+                    json.truth("done"),
+                    json.text("text"),
+                    JsonOut.element(json.members().get("data")));
+        } catch (IllegalArgumentException bad) {
             throw new IllegalArgumentException("the daemon's answer is unreadable", bad);
         }
     }

@@ -1,39 +1,17 @@
 package org.pgwatchdog.daemon.control;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import org.pgwatchdog.core.message.RecoveryPhase;
 import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.daemon.json.JsonIn;
+import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.replication.OrderJson;
 import org.pgwatchdog.replication.Order;
 
 /// A request to the running daemon over the control socket.
 public sealed interface ControlRequest {
-    /// The JSON key of [Explain]'s number.
-    String NUMBER = "number";
-
-    /// The JSON key of [Explain]'s list.
-    String LIST = "list";
-
-    /// The JSON key of [Recovery]'s phase.
-    String BEGIN = "begin";
-
-    /// The JSON key of [Recovery]'s force.
-    String FORCE = "force";
-
-    /// The JSON keys of [Doctor].
-    String FILES = "files";
-
-    String FIX = "fix";
-    String LIMIT = "limitMs";
-
     /// Returns the status document.
     record Status() implements ControlRequest {}
 
@@ -136,34 +114,18 @@ public sealed interface ControlRequest {
 
     /// The request as one line of JSON, without the newline.
     default String toJson() {
-        JsonObject json = new JsonObject();
-        json.addProperty("command", command());
-        if (this instanceof Switchover(OptionalInt to) && to.isPresent()) {
-            json.addProperty("to", to.getAsInt());
-        }
-        if (this instanceof Recovery(RecoveryPhase phase, boolean force)) {
-            json.addProperty(BEGIN, phase == RecoveryPhase.START);
-            json.addProperty(FORCE, force);
-        }
-        if (this instanceof Events(boolean follow)) {
-            json.addProperty("follow", follow);
-        }
-        if (this instanceof Explain(int number, boolean list)) {
-            json.addProperty(NUMBER, number);
-            json.addProperty(LIST, list);
-        }
-        if (this instanceof Doctor(List<String> files, boolean fix, Duration limit)) {
-            JsonArray names = new JsonArray();
-            files.forEach(names::add);
-            json.add(FILES, names);
-            json.addProperty(FIX, fix);
-            json.addProperty(LIMIT, limit.toMillis());
-        }
-        if (this instanceof Notify(HookNotice notice)) {
-            notice.addTo(json);
-        }
-        if (this instanceof Database(Order order)) {
-            json.add("order", OrderJson.of(order));
+        JsonOut json = new JsonOut().put("command", command());
+        switch (this) {
+            case Switchover(OptionalInt to) -> to.ifPresent(id -> json.put("to", id));
+            case Recovery(RecoveryPhase phase, boolean force) ->
+                    json.put("begin", phase == RecoveryPhase.START).put("force", force);
+            case Events(boolean follow) -> json.put("follow", follow);
+            case Explain(int number, boolean list) -> json.put("number", number).put("list", list);
+            case Doctor(List<String> files, boolean fix, Duration limit) ->
+                    json.put("files", files).put("fix", fix).put("limitMs", limit.toMillis());
+            case Notify(HookNotice notice) -> notice.addTo(json);
+            case Database(Order order) -> json.put("order", OrderJson.of(order));
+            case Status _, Stop _, Reload _, Pause _, BackendErrors _, Dump _ -> {}
         }
         return json.toString();
     }
@@ -172,19 +134,8 @@ public sealed interface ControlRequest {
     ///
     /// @throws IllegalArgumentException with a message about what is wrong
     static ControlRequest parse(String line) {
-        try {
-            JsonElement parsed = JsonParser.parseString(line);
-            if (!parsed.isJsonObject() || !parsed.getAsJsonObject().has("command")) {
-                throw new IllegalArgumentException("a request is an object with \"command\"");
-            }
-            return of(parsed.getAsJsonObject());
-        } catch (JsonParseException | IllegalStateException | UnsupportedOperationException bad) {
-            throw new IllegalArgumentException("the request is no valid JSON object", bad);
-        }
-    }
-
-    private static ControlRequest of(JsonObject json) {
-        String command = json.get("command").getAsString();
+        JsonIn json = JsonIn.parse(line);
+        String command = json.text("command");
         return switch (command) {
             case "status" -> new Status();
             case "stop" -> new Stop();
@@ -194,52 +145,37 @@ public sealed interface ControlRequest {
             case "resume" -> new Pause(false);
             case "recovery" ->
                     new Recovery(
-                            flag(json, BEGIN) ? RecoveryPhase.START : RecoveryPhase.END,
-                            flag(json, FORCE));
-            case "events" -> new Events(flag(json, "follow"));
+                            json.flag("begin") ? RecoveryPhase.START : RecoveryPhase.END,
+                            json.flag("force"));
+            case "events" -> new Events(json.flag("follow"));
             case "backend-errors" -> new BackendErrors();
             case "explain" ->
-                    new Explain(
-                            json.has(NUMBER) ? json.get(NUMBER).getAsInt() : 1, flag(json, LIST));
+                    new Explain(json.optional("number", json::whole).orElse(1), json.flag("list"));
             case "doctor" -> doctor(json);
             case "dump" -> new Dump();
-            case "database" -> new Database(OrderJson.order(json.get("order")));
+            case "database" -> new Database(OrderJson.order(json.object("order").members()));
             case "notify" -> new Notify(HookNotice.of(json));
             default -> throw new IllegalArgumentException("unknown command \"" + command + "\"");
         };
     }
 
-    private static Doctor doctor(JsonObject json) {
-        List<String> files = new ArrayList<>();
-        json.getAsJsonArray(FILES).forEach(name -> files.add(name.getAsString()));
-        Duration limit = Duration.ofMillis(json.get(LIMIT).getAsLong());
+    private static Doctor doctor(JsonIn json) {
+        Duration limit = Duration.ofMillis(json.wholeLong("limitMs"));
         if (limit.isNegative() || limit.compareTo(ControlLimits.DOCTOR_MAX) > 0) {
             throw new IllegalArgumentException(
                     "an examination takes no " + limit.toMillis() + " ms");
         }
-        return new Doctor(files, flag(json, FIX), limit);
+        return new Doctor(json.texts("files"), json.flag("fix"), limit);
     }
 
-    private static boolean flag(JsonObject json, String key) {
-        return json.has(key) && json.get(key).getAsBoolean();
-    }
-
-    private static OptionalInt nodeId(JsonObject json) {
-        if (!json.has("to")) {
+    private static OptionalInt nodeId(JsonIn json) {
+        if (!json.members().has("to")) {
             return OptionalInt.empty();
         }
-        int id = exactInt(json.get("to"));
+        int id = json.whole("to");
         if (id < 0 || id > NodeId.MAX) {
             throw new IllegalArgumentException("node id " + id + " is not within 0.." + NodeId.MAX);
         }
         return OptionalInt.of(id);
-    }
-
-    private static int exactInt(JsonElement number) {
-        try {
-            return number.getAsBigDecimal().intValueExact();
-        } catch (ArithmeticException | NumberFormatException bad) {
-            throw new IllegalArgumentException("\"to\": " + number + " is no node id", bad);
-        }
     }
 }

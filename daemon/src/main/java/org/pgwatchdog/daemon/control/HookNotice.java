@@ -1,10 +1,10 @@
 package org.pgwatchdog.daemon.control;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import org.pgwatchdog.bridge.conf.ConfLimits;
 import org.pgwatchdog.bridge.hook.HookNode;
 import org.pgwatchdog.bridge.hook.HookPlaceholders;
+import org.pgwatchdog.daemon.json.JsonIn;
+import org.pgwatchdog.daemon.json.JsonOut;
 
 /// What the local pgpool did, as reported by its hook (`pgwatchdog notify`).
 ///
@@ -25,61 +25,44 @@ public record HookNotice(HookEvent event, HookPlaceholders placeholders, boolean
         }
     }
 
-    void addTo(JsonObject json) {
-        json.addProperty("event", event.word());
-        json.addProperty("byOperator", byOperator);
-        json.add("node", json(placeholders.node()));
-        json.add("newMain", json(placeholders.newMain()));
-        json.addProperty("oldMain", placeholders.oldMainId());
-        json.add("oldPrimary", json(placeholders.oldPrimary()));
+    void addTo(JsonOut json) {
+        json.put("event", event.word())
+                .put("byOperator", byOperator)
+                .put("node", json(placeholders.node()))
+                .put("newMain", json(placeholders.newMain()))
+                .put("oldMain", placeholders.oldMainId())
+                .put("oldPrimary", json(placeholders.oldPrimary()));
     }
 
     /// @throws IllegalArgumentException with a message about what is wrong
-    static HookNotice of(JsonObject json) {
-        String event = member(json, "event").getAsString();
+    static HookNotice of(JsonIn json) {
+        String event = json.text("event");
         return new HookNotice(
                 HookEvent.of(event)
                         .orElseThrow(() ->
                                 new IllegalArgumentException("unknown event \"" + event + "\"")),
                 new HookPlaceholders(
-                        node(member(json, "node").getAsJsonObject()),
-                        node(member(json, "newMain").getAsJsonObject()),
-                        whole(member(json, "oldMain")),
-                        node(member(json, "oldPrimary").getAsJsonObject())),
-                member(json, "byOperator").getAsBoolean());
+                        node(json.object("node")),
+                        node(json.object("newMain")),
+                        json.whole("oldMain"),
+                        node(json.object("oldPrimary"))),
+                json.truth("byOperator"));
     }
 
-    private static JsonObject json(HookNode node) {
-        JsonObject json = new JsonObject();
-        json.addProperty("id", node.id());
-        json.addProperty("host", node.host());
-        json.addProperty("port", node.port());
-        json.addProperty("dataDirectory", node.dataDirectory());
-        return json;
+    private static JsonOut json(HookNode node) {
+        return new JsonOut()
+                .put("id", node.id())
+                .put("host", node.host())
+                .put("port", node.port())
+                .put("dataDirectory", node.dataDirectory());
     }
 
-    private static HookNode node(JsonObject json) {
+    private static HookNode node(JsonIn json) {
         return new HookNode(
-                whole(member(json, "id")),
-                member(json, "host").getAsString(),
-                whole(member(json, "port")),
-                member(json, "dataDirectory").getAsString());
-    }
-
-    private static JsonElement member(JsonObject json, String name) {
-        JsonElement member = json.get(name);
-        if (member == null) {
-            throw new IllegalArgumentException("\"" + name + "\" is missing");
-        }
-        return member;
-    }
-
-    private static int whole(JsonElement number) {
-        try {
-            return number.getAsBigDecimal().intValueExact();
-        } catch (ArithmeticException | NumberFormatException bad) {
-            throw new IllegalArgumentException(number + " is no whole number", bad);
-        }
+                json.whole("id"),
+                json.text("host"),
+                json.whole("port"),
+                json.text("dataDirectory"));
     }
 
     private static void require(HookNode node, String what) {
