@@ -1,9 +1,6 @@
 package org.pgwatchdog.daemon.doctor;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +8,8 @@ import java.util.Locale;
 import java.util.OptionalInt;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.Result;
+import org.pgwatchdog.daemon.json.JsonIn;
+import org.pgwatchdog.daemon.json.JsonOut;
 
 /// The findings as a table for people and as JSON for programs. Pure.
 ///
@@ -24,22 +23,17 @@ public record Report(List<CheckFinding> findings) {
 
     /// Reads the result of [#json].
     public static Report parse(JsonArray array) {
-        var findings = new ArrayList<CheckFinding>();
-        for (JsonElement one : array) {
-            JsonObject object = one.getAsJsonObject();
-            JsonElement code = object.get("code");
-            findings.add(
-                    new CheckFinding(
-                            object.get("id").getAsString(),
-                            Result.of(object.get("result").getAsString()),
-                            code.isJsonNull()
-                                    ? OptionalInt.empty()
-                                    : OptionalInt.of(code.getAsInt()),
-                            object.get("finding").getAsString(),
-                            object.get("remedy").getAsString(),
-                            Duration.ofMillis(object.get("ms").getAsLong())));
-        }
-        return new Report(findings);
+        return new Report(array.asList().stream().map(JsonIn::of).map(Report::finding).toList());
+    }
+
+    private static CheckFinding finding(JsonIn json) {
+        return new CheckFinding(
+                json.text("id"),
+                Result.of(json.text("result")),
+                json.optional("code", json::whole).map(OptionalInt::of).orElse(OptionalInt.empty()),
+                json.text("finding"),
+                json.text("remedy"),
+                Duration.ofMillis(json.wholeLong("ms")));
     }
 
     /// This report with an additional finding at the beginning.
@@ -84,22 +78,17 @@ public record Report(List<CheckFinding> findings) {
 
     /// A JSON array of objects with `id`, `result`, `code`, `finding`, `remedy` and `ms`.
     public String json() {
-        var array = new JsonArray();
-        for (CheckFinding one : findings) {
-            var object = new JsonObject();
-            object.addProperty("id", one.check());
-            object.addProperty("result", one.result().word());
-            if (one.code().isPresent()) {
-                object.addProperty("code", one.code().getAsInt());
-            } else {
-                object.add("code", JsonNull.INSTANCE);
-            }
-            object.addProperty("finding", one.text());
-            object.addProperty("remedy", one.remedy());
-            object.addProperty("ms", one.took().toMillis());
-            array.add(object);
-        }
-        return array.toString();
+        return JsonOut.element(findings.stream().map(Report::json).toList()).toString();
+    }
+
+    private static JsonOut json(CheckFinding one) {
+        return new JsonOut()
+                .put("id", one.check())
+                .put("result", one.result().word())
+                .put("code", one.code())
+                .put("finding", one.text())
+                .put("remedy", one.remedy())
+                .put("ms", one.took().toMillis());
     }
 
     private long count(Result result) {
