@@ -125,7 +125,7 @@ public final class Daemon {
                         settings.cluster().localAddress().wdPort());
         this.escalation =
                 new EscalationRunner(
-                        vip.guarded(guards, this::addressMayLinger),
+                        guarded(vip),
                         escalationLimit,
                         this::offer,
                         this::retire,
@@ -278,7 +278,7 @@ public final class Daemon {
         databases.start(settings.control().stateDirectory());
         stack.start(takeOnOrRemoveVip());
         databases.report();
-        vip.mayLinger(guards).ifPresent(this::sayThatAddressMayLinger);
+        guards.whyMayLinger(vip).ifPresent(this::sayThatAddressMayLinger);
         offer(new Event.AddressMayOverlap(escalation.mayOverlap()));
         InterfaceReport network = interfaces.start();
         if (network.condition() != InterfaceCondition.USABLE) {
@@ -376,7 +376,7 @@ public final class Daemon {
         boolean vipChanged = !next.vip().equals(settings.vip());
         settings = next;
         if (vipChanged) {
-            escalation.use(wiring.guarded(guards, this::addressMayLinger));
+            escalation.use(guarded(wiring));
         }
         watches.use(next);
         stack.use(next);
@@ -450,6 +450,10 @@ public final class Daemon {
 
     NodeBridge bridge() {
         return bridge;
+    }
+
+    private EscalationRunner.Setup guarded(VipWiring wiring) {
+        return new EscalationRunner.Setup(wiring, guards.of(wiring, this::addressMayLinger));
     }
 
     private void addressMayLinger(boolean lingers) {

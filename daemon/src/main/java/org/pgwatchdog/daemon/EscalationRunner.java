@@ -12,7 +12,9 @@ import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.restart.RestartNote;
-import org.pgwatchdog.daemon.wiring.VipActions;
+import org.pgwatchdog.daemon.wiring.RunningGuards;
+import org.pgwatchdog.daemon.wiring.VipWiring;
+import org.pgwatchdog.vip.EscalationSequence;
 import org.pgwatchdog.vip.LeftOvers;
 import org.pgwatchdog.vip.VipLease;
 import org.pgwatchdog.vip.VipOutcome;
@@ -22,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Raises and drops the VIP, one thing at a time, each on a virtual thread, and tells the core how it
-/// ended.
+/// ended. The guards are armed before the address may be up, and disarmed when it is gone ([#raise], [#drop]).
 ///
 /// The newest order counts. One that has not begun when the next one comes ends as superseded. A
 /// raising that is under way when a dropping is wanted is interrupted: letting go is urgent. A dropping
@@ -33,14 +35,14 @@ import org.slf4j.LoggerFactory;
 final class EscalationRunner implements EffectRouter.Vip {
     private static final Logger LOG = LoggerFactory.getLogger(EscalationRunner.class);
 
-    private volatile VipActions actions;
+    private volatile Setup setup;
     private final Duration limit;
     private final Consumer<Event> sink;
     private final Consumer<VirtualIp> retired;
     private final HeldLease lease;
     private final LeaseRenewal renewal;
     private final Optional<RestartNote> note;
-    private @Nullable VipActions replacement;
+    private @Nullable Setup replacement;
     private @Nullable Order next;
     private @Nullable Order running;
     private @Nullable Thread worker;
@@ -79,25 +81,19 @@ final class EscalationRunner implements EffectRouter.Vip {
         }
     }
 
-    /// @param retired gets the virtual IPs that are in use no more; called while a lock is held
-    EscalationRunner(
-            VipActions actions,
-            Duration limit,
-            Consumer<Event> sink,
-            Consumer<VirtualIp> retired,
-            HeldLease lease) {
-        this(actions, limit, sink, retired, lease, Optional.empty());
-    }
+    /// The virtual IP of one configuration, and its guards.
+    record Setup(VipWiring wiring, RunningGuards guards) {}
 
+    /// @param retired gets the virtual IPs that are in use no more; called while a lock is held
     /// @param note tells the next process that the address was left for it; empty if it never is
     EscalationRunner(
-            VipActions actions,
+            Setup setup,
             Duration limit,
             Consumer<Event> sink,
             Consumer<VirtualIp> retired,
             HeldLease lease,
             Optional<RestartNote> note) {
-        this.actions = actions;
+        this.setup = setup;
         this.limit = limit;
         this.sink = sink;
         this.retired = retired;
@@ -119,7 +115,7 @@ final class EscalationRunner implements EffectRouter.Vip {
 
     /// Whether the address may be here while another host has it, too.
     boolean mayOverlap() {
-        return actions.mayOverlap();
+        return setup.wiring().mayOverlap();
     }
 
     @Override
@@ -166,7 +162,7 @@ final class EscalationRunner implements EffectRouter.Vip {
 
     /// Whether the address may stay here for the next process of this node.
     boolean mayBeLeft() {
-        return note.isPresent() && actions.mayBeLeft();
+        return note.isPresent() && setup.wiring().mayBeLeft();
     }
 
     @Override
@@ -193,8 +189,9 @@ final class EscalationRunner implements EffectRouter.Vip {
             return Optional.of("there is no lease");
         }
         try {
-            note.get().write(this::restOfLease, actions.addresses());
-            actions.leave(limited);
+            note.get().write(this::restOfLease, setup.wiring().addresses());
+            vip().leave(limited);
+            setup.guards().disarm();
         } catch (IOException | RuntimeException e) {
             note.get().delete();
             return Optional.of(e.toString());
@@ -277,27 +274,27 @@ final class EscalationRunner implements EffectRouter.Vip {
 
     /// Carries out later orders by the new configuration. While the VIP may be up,
     /// the old way stays until it has been dropped: only that knows what is to be undone.
-    synchronized void use(VipActions newActions) {
+    synchronized void use(Setup newer) {
         if (replacement != null) {
-            retired.accept(replacement.vip());
+            retired.accept(replacement.wiring().vip());
         }
-        replacement = newActions;
+        replacement = newer;
         replaceUnlessUp();
     }
 
-    /// Makes ready for the first raising, beside the caller.
+    /// Starts the guards for the next raising, beside the caller.
     void standBy() {
-        Thread.ofVirtual().name("vip-stand-by").start(() -> actions.standBy());
+        Thread.ofVirtual().name("vip-stand-by").start(() -> setup.guards().standBy());
     }
 
     /// The virtual IP in use.
     VirtualIp vip() {
-        return actions.vip();
+        return setup.wiring().vip();
     }
 
     /// Whether the VIP is here now.
     boolean isHeld() {
-        return actions.isHeld();
+        return vip().isHeld();
     }
 
     /// What the last attempt said if it failed.
@@ -325,14 +322,13 @@ final class EscalationRunner implements EffectRouter.Vip {
             LOG.warn("an escalation command does not end");
         }
         if (mayBeUp) {
-            VipOutcome outcome = actions.down(releaseLimit);
+            VipOutcome outcome = drop(releaseLimit);
             if (!outcome.succeeded()) {
                 LOG.error("releasing the virtual IP failed: {}", outcome.detail());
                 return false;
             }
-            mayBeUp = false;
         }
-        actions.dismiss();
+        setup.guards().dismiss();
         return true;
     }
 
@@ -375,24 +371,35 @@ final class EscalationRunner implements EffectRouter.Vip {
     }
 
     private VipOutcome carryOut(Order order) {
-        if (order.raises()) {
-            mayBeUp = true;
-        }
         try {
             return switch (order.kind()) {
-                case UP -> actions.up(limit, lease);
-                case REASSERT, REPAIR -> actions.reassert(limit, lease);
-                case DOWN -> {
-                    VipOutcome outcome = actions.down(limit);
-                    mayBeUp = mayBeUp && !outcome.succeeded();
-                    yield outcome;
-                }
-                case DROP_STRAY -> outcomeOf(actions.vip().cleanUp(limit));
+                case UP, REASSERT, REPAIR -> raise(order.kind());
+                case DOWN -> drop(limit);
+                case DROP_STRAY -> outcomeOf(vip().cleanUp(limit));
             };
         } catch (RuntimeException fault) { // The core waits for an outcome, whatever happens here.
             LOG.error("{} of the virtual IP broke", order.kind(), fault);
             return new VipOutcome.Failed(fault.toString());
         }
+    }
+
+    /// The guards, then `wd_escalation_command` unless the address is only put back, then the address.
+    private VipOutcome raise(Kind kind) {
+        mayBeUp = true;
+        setup.guards().arm();
+        EscalationSequence sequence = setup.wiring().sequence();
+        return kind == Kind.UP ? sequence.up(limit, lease) : sequence.reassert(limit, lease);
+    }
+
+    /// `wd_de_escalation_command`, then the address, then the guards. They stay armed if the address may have stayed.
+    private VipOutcome drop(Duration within) {
+        VipOutcome outcome = setup.wiring().sequence().down(within);
+        if (outcome.succeeded()) {
+            setup.guards().disarm();
+            mayBeUp = false;
+            standBy();
+        }
+        return outcome;
     }
 
     private static VipOutcome outcomeOf(LeftOvers found) {
@@ -418,15 +425,15 @@ final class EscalationRunner implements EffectRouter.Vip {
     }
 
     private void replaceUnlessUp() {
-        VipActions newer = replacement;
+        Setup newer = replacement;
         if (newer != null && !mayBeUp && running == null) {
-            VipActions former = actions;
-            actions = newer;
+            Setup former = setup;
+            setup = newer;
             replacement = null;
-            former.dismiss();
-            retired.accept(former.vip());
-            if (newer.mayOverlap() != former.mayOverlap()) {
-                tell(new Event.AddressMayOverlap(newer.mayOverlap()));
+            former.guards().dismiss();
+            retired.accept(former.wiring().vip());
+            if (mayOverlap() != former.wiring().mayOverlap()) {
+                tell(new Event.AddressMayOverlap(mayOverlap()));
             }
             standBy();
         }

@@ -39,7 +39,7 @@ final class InheritedVip {
         note.delete();
         List<String> ours = RestartNote.texts(vip.addresses());
         boolean same = left.filter(it -> it.addresses().equals(ours)).isPresent();
-        if (same && leased && vip.mayBeLeft() && vip.isHeld()) {
+        if (same && leased && vip.mayBeLeft() && vip.vip().isHeld()) {
             return new Found(left.orElseThrow().rest(), LeftOvers.NONE);
         }
         LeftOvers own = vip.vip().cleanUp(limit);

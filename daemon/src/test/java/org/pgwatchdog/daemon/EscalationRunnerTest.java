@@ -9,16 +9,14 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.event.Event;
-import org.pgwatchdog.daemon.wiring.VipActions;
 import org.pgwatchdog.vip.LeftOvers;
-import org.pgwatchdog.vip.NoVirtualIp;
 import org.pgwatchdog.vip.VipLease;
 import org.pgwatchdog.vip.VipOutcome;
 import org.pgwatchdog.vip.VirtualIp;
 import org.pgwatchdog.vip.drift.Stand;
+import org.pgwatchdog.vip.guard.Guard;
 
 class EscalationRunnerTest {
     private static final Duration LIMIT = Duration.ofSeconds(5);
@@ -26,8 +24,7 @@ class EscalationRunnerTest {
     private final ScriptedVip vip = new ScriptedVip();
     private final CopyOnWriteArrayList<Event> events = new CopyOnWriteArrayList<>();
     private final CopyOnWriteArrayList<VirtualIp> retired = new CopyOnWriteArrayList<>();
-    private final EscalationRunner runner =
-            new EscalationRunner(vip, LIMIT, events::add, retired::add, HeldLease.unlimited());
+    private final EscalationRunner runner = runnerOf(Setups.of(vip));
 
     @Test
     void upEndsWithItsTicket() {
@@ -168,7 +165,7 @@ class EscalationRunnerTest {
         ScriptedVip newer = new ScriptedVip();
         runner.up(1);
         await().until(() -> events.size() == 1);
-        runner.use(newer);
+        runner.use(Setups.of(newer));
         runner.down(2);
         await().until(() -> events.size() == 2);
         runner.up(3);
@@ -180,7 +177,7 @@ class EscalationRunnerTest {
     @Test
     void newCommandsAreUsedAtOnceWhileNothingIsUp() {
         ScriptedVip newer = new ScriptedVip();
-        runner.use(newer);
+        runner.use(Setups.of(newer));
         runner.up(1);
         await().until(() -> events.size() == 1);
         assertThat(newer.calls).containsExactly("up");
@@ -251,20 +248,65 @@ class EscalationRunnerTest {
         ScriptedVip newest = new ScriptedVip();
         runner.up(1);
         await().until(() -> events.size() == 1);
-        runner.use(newer);
-        runner.use(newest);
-        assertThat(retired).containsExactly(newer.vip);
-        assertThat(runner.vip()).isSameAs(vip.vip);
+        runner.use(Setups.of(newer));
+        runner.use(Setups.of(newest));
+        assertThat(retired).containsExactly(newer);
+        assertThat(runner.vip()).isSameAs(vip);
         runner.down(2);
         await().until(() -> retired.size() == 2);
-        assertThat(retired).containsExactly(newer.vip, vip.vip);
-        assertThat(runner.vip()).isSameAs(newest.vip);
+        assertThat(retired).containsExactly(newer, vip);
+        assertThat(runner.vip()).isSameAs(newest);
     }
 
-    private static final class ScriptedVip implements VipActions {
+    @Test
+    void theGuardIsArmedBeforeEachRaisingAndUntilTheAddressIsGone() {
+        EscalationRunner guarded = runnerOf(Setups.of(vip, () -> new NotedGuard(vip.calls)));
+        guarded.up(1);
+        await().until(() -> events.size() == 1);
+        guarded.reassert(2);
+        await().until(() -> events.size() == 2);
+        vip.downOutcome = new VipOutcome.Failed("still here");
+        guarded.down(3);
+        await().until(() -> events.size() == 3);
+        assertThat(vip.calls).containsExactly("arm", "up", "arm", "reassert", "down");
+
+        vip.calls.clear();
+        vip.downOutcome = new VipOutcome.Released("down");
+        guarded.down(4);
+        await().until(() -> events.size() == 4);
+        assertThat(vip.calls).containsExactly("down", "disarm");
+    }
+
+    private EscalationRunner runnerOf(EscalationRunner.Setup setup) {
+        return new EscalationRunner(
+                setup, LIMIT, events::add, retired::add, HeldLease.unlimited(), Optional.empty());
+    }
+
+    private record NotedGuard(List<String> calls) implements Guard {
+        @Override
+        public void arm() {
+            calls.add("arm");
+        }
+
+        @Override
+        public void disarm() {
+            calls.add("disarm");
+        }
+
+        @Override
+        public boolean isAlive() {
+            return true;
+        }
+
+        @Override
+        public void close() {
+            calls.add("close");
+        }
+    }
+
+    private static final class ScriptedVip implements VirtualIp {
         final List<String> calls = new CopyOnWriteArrayList<>();
         final AtomicInteger preparations = new AtomicInteger();
-        final VirtualIp vip = new CountedVip(preparations);
         final Semaphore gate = new Semaphore(0);
         final AtomicInteger inside = new AtomicInteger();
         final AtomicInteger most = new AtomicInteger();
@@ -275,17 +317,17 @@ class EscalationRunnerTest {
         volatile VipOutcome downOutcome = new VipOutcome.Released("down");
 
         @Override
-        public VipOutcome up(Duration limit, Supplier<Optional<VipLease>> lease) {
+        public VipOutcome acquire(Duration limit, VipLease lease) {
             return call("up", blockUp, upOutcome);
         }
 
         @Override
-        public VipOutcome down(Duration limit) {
+        public VipOutcome release(Duration limit) {
             return call("down", blockDown, downOutcome);
         }
 
         @Override
-        public VipOutcome reassert(Duration limit, Supplier<Optional<VipLease>> lease) {
+        public VipOutcome reassert(Duration limit, VipLease lease) {
             return call("reassert", false, new VipOutcome.Held("reassert"));
         }
 
@@ -295,8 +337,14 @@ class EscalationRunnerTest {
         }
 
         @Override
-        public VirtualIp vip() {
-            return vip;
+        public List<String> prepare(Duration limit) {
+            preparations.incrementAndGet();
+            return List.of();
+        }
+
+        @Override
+        public LeftOvers cleanUp(Duration limit) {
+            return LeftOvers.NONE;
         }
 
         private VipOutcome call(String name, boolean blocks, VipOutcome outcome) {
@@ -316,39 +364,6 @@ class EscalationRunnerTest {
             } finally {
                 inside.decrementAndGet();
             }
-        }
-    }
-
-    /// Counts how often it was made ready.
-    private record CountedVip(AtomicInteger preparations, VirtualIp rest) implements VirtualIp {
-        CountedVip(AtomicInteger preparations) {
-            this(preparations, new NoVirtualIp());
-        }
-
-        @Override
-        public List<String> prepare(Duration limit) {
-            preparations.incrementAndGet();
-            return List.of();
-        }
-
-        @Override
-        public VipOutcome acquire(Duration limit, VipLease lease) {
-            return rest.acquire(limit, lease);
-        }
-
-        @Override
-        public VipOutcome release(Duration limit) {
-            return rest.release(limit);
-        }
-
-        @Override
-        public boolean isHeld() {
-            return rest.isHeld();
-        }
-
-        @Override
-        public LeftOvers cleanUp(Duration limit) {
-            return rest.cleanUp(limit);
         }
     }
 }

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,8 +24,6 @@ import org.pgwatchdog.daemon.drift.DriftWatch;
 import org.pgwatchdog.daemon.drift.MonitoredNode;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.NoticeLog;
-import org.pgwatchdog.daemon.wiring.VipActions;
-import org.pgwatchdog.vip.VipLease;
 import org.pgwatchdog.vip.VipOutcome;
 import org.pgwatchdog.vip.VirtualIp;
 import org.pgwatchdog.vip.aws.AwsVipSettings;
@@ -147,7 +144,7 @@ class StaleLeaderTest {
     }
 
     /// What a node has to do with the virtual IP.
-    private final class Node implements MonitoredNode, VipActions, AutoCloseable {
+    private final class Node implements MonitoredNode, AutoCloseable {
         private final int number;
         private final AwsVirtualIp vip;
         private final EscalationRunner escalation;
@@ -158,7 +155,13 @@ class StaleLeaderTest {
             this.number = number;
             this.vip = new AwsVirtualIp(settings(), Optional.empty(), this::connect, Pace.SYSTEM);
             this.escalation =
-                    new EscalationRunner(this, LIMIT, _ -> {}, _ -> {}, HeldLease.unlimited());
+                    new EscalationRunner(
+                            Setups.of(vip),
+                            LIMIT,
+                            _ -> {},
+                            _ -> {},
+                            HeldLease.unlimited(),
+                            Optional.empty());
             this.watch = new DriftWatch(this, new NoticeLog(new EventHistory(Clock.systemUTC())));
             watch.start();
         }
@@ -212,26 +215,6 @@ class StaleLeaderTest {
             leads = false;
             escalation.down(0);
             until(() -> escalation.stand().filter(Stand.StandingBy.class::isInstance).isPresent());
-        }
-
-        @Override
-        public VipOutcome up(Duration limit, Supplier<Optional<VipLease>> lease) {
-            return vip.acquire(limit);
-        }
-
-        @Override
-        public VipOutcome reassert(Duration limit, Supplier<Optional<VipLease>> lease) {
-            return vip.acquire(limit);
-        }
-
-        @Override
-        public VipOutcome down(Duration limit) {
-            return vip.release(limit);
-        }
-
-        @Override
-        public boolean isHeld() {
-            return vip.isHeld();
         }
 
         @Override

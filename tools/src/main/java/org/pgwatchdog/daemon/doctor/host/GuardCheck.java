@@ -21,7 +21,7 @@ record GuardCheck(NodeSubject subject, VipGuards guards) {
                     + " lease (docs/safety.md)";
 
     List<CheckFinding> look() {
-        Optional<String> reason = subject.vip().mayLinger(guards);
+        Optional<String> reason = guards.whyMayLinger(subject.vip());
         if (reason.isEmpty()) {
             return ok("drops the address if the daemon is killed").alone();
         }

@@ -6,34 +6,25 @@ import static org.awaitility.Awaitility.await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pgwatchdog.vip.NoVirtualIp;
 import org.pgwatchdog.vip.ReleaseGuard;
-import org.pgwatchdog.vip.VipLease;
-import org.pgwatchdog.vip.VipOutcome;
-import org.pgwatchdog.vip.VirtualIp;
 
 /// The guard is there before it is needed, acts for an address that may be up, and goes with its address.
-final class GuardedVipTest {
+final class RunningGuardsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final Duration LIMIT = Duration.ofSeconds(1);
-    private static final Supplier<Optional<VipLease>> LEASE = () -> Optional.of(VipLease.UNLIMITED);
 
     @TempDir Path directory;
     private Path released;
-    private GuardedVip guarded;
+    private RunningGuards guarded;
 
     @BeforeEach
     void guardAnAddress() {
         released = directory.resolve("released");
         guarded =
-                new GuardedVip(
-                        new Obedient(),
+                new RunningGuards(
                         List.of(() ->
                                 ReleaseGuard.start(
                                         List.of("/usr/bin/touch", released.toString()))));
@@ -41,7 +32,6 @@ final class GuardedVipTest {
 
     @AfterEach
     void dismiss() {
-        guarded.down(LIMIT);
         guarded.dismiss();
     }
 
@@ -50,17 +40,17 @@ final class GuardedVipTest {
         guarded.standBy();
         ProcessHandle guard = onlyGuard();
 
-        guarded.up(LIMIT, LEASE);
+        guarded.arm();
 
         assertThat(onlyGuard()).isEqualTo(guard);
     }
 
     @Test
     void theGuardOutlivesADropAndThenReleasesNothing() {
-        guarded.up(LIMIT, LEASE);
+        guarded.arm();
         ProcessHandle guard = onlyGuard();
 
-        guarded.down(LIMIT);
+        guarded.disarm();
 
         assertThat(onlyGuard()).isEqualTo(guard);
         guarded.dismiss();
@@ -70,12 +60,12 @@ final class GuardedVipTest {
 
     @Test
     void aGuardThatSomebodyKilledIsReplacedAtTheNextRaising() {
-        guarded.up(LIMIT, LEASE);
+        guarded.arm();
         ProcessHandle guard = onlyGuard();
         guard.destroyForcibly();
         await().atMost(PATIENCE).until(() -> !guard.isAlive());
 
-        guarded.reassert(LIMIT, LEASE);
+        guarded.arm();
 
         assertThat(onlyGuard()).isNotEqualTo(guard);
     }
@@ -103,37 +93,5 @@ final class GuardedVipTest {
                                 .filter(line -> line.contains(released.toString()))
                                 .isPresent())
                 .toList();
-    }
-
-    /// An address that is raised and dropped as wanted.
-    private static final class Obedient implements VipActions {
-        private boolean held;
-
-        @Override
-        public VipOutcome up(Duration limit, Supplier<Optional<VipLease>> lease) {
-            held = true;
-            return new VipOutcome.Held("here");
-        }
-
-        @Override
-        public VipOutcome down(Duration limit) {
-            held = false;
-            return new VipOutcome.Released("gone");
-        }
-
-        @Override
-        public boolean isHeld() {
-            return held;
-        }
-
-        @Override
-        public VipOutcome reassert(Duration limit, Supplier<Optional<VipLease>> lease) {
-            return up(limit, lease);
-        }
-
-        @Override
-        public VirtualIp vip() {
-            return new NoVirtualIp();
-        }
     }
 }
