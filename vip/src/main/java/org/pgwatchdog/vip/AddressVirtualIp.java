@@ -68,7 +68,7 @@ public final class AddressVirtualIp implements VirtualIp {
 
     @Override
     public VipOutcome acquire(Duration limit, VipLease lease) {
-        return turns.run(limit, _ -> raise(lease), () -> busy(limit));
+        return turns.change(limit, _ -> raise(lease));
     }
 
     @Override
@@ -98,12 +98,12 @@ public final class AddressVirtualIp implements VirtualIp {
 
     @Override
     public VipOutcome release(Duration limit) {
-        return turns.run(limit, _ -> drop(), () -> busy(limit));
+        return turns.change(limit, _ -> drop());
     }
 
     /// Removes the address from the configured interface only.
     public VipOutcome releaseFromDevice(Duration limit) {
-        return turns.run(limit, _ -> dropFromDevice(), () -> busy(limit));
+        return turns.change(limit, _ -> dropFromDevice());
     }
 
     @Override
@@ -113,17 +113,7 @@ public final class AddressVirtualIp implements VirtualIp {
 
     @Override
     public LeftOvers cleanUp(Duration limit) {
-        return turns.run(
-                limit,
-                _ -> {
-                    try {
-                        return new LeftOvers(local.removeEverywhere(), List.of());
-                    } catch (IOException e) {
-                        return new LeftOvers(
-                                List.of(), List.of(ip() + " is still here: " + e.getMessage()));
-                    }
-                },
-                () -> new LeftOvers(List.of(), List.of(busy(limit).detail())));
+        return turns.cleanUp(limit, _ -> local.cleanUp(List.of()));
     }
 
     @Override
@@ -189,10 +179,8 @@ public final class AddressVirtualIp implements VirtualIp {
 
     private VipOutcome drop() {
         announcer.stop();
-        boolean inOrder = !kernel.hasRunOut();
-        boolean takenOver = kernel.isLongOver();
-        kernel.end();
-        if (inOrder) {
+        KernelLease.Ending ending = kernel.end();
+        if (ending == KernelLease.Ending.IN_ORDER) {
             local.resetConnections();
         }
         try {
@@ -200,7 +188,7 @@ public final class AddressVirtualIp implements VirtualIp {
             if (local.table().has(settings.address())) {
                 return new VipOutcome.Failed(ip() + " is still here: somebody puts it back");
             }
-            if (takenOver) {
+            if (ending == KernelLease.Ending.TAKEN_OVER) {
                 local.resetConnections();
             }
             return new VipOutcome.Released(
@@ -243,13 +231,6 @@ public final class AddressVirtualIp implements VirtualIp {
     private static String label(Link link) {
         String label = link.name() + LABEL_SUFFIX;
         return label.length() <= AddressVirtualIpSettings.NAME_BYTES_MAX ? label : "";
-    }
-
-    private VipOutcome busy(Duration limit) {
-        return new VipOutcome.TimedOut(
-                "an earlier operation on the virtual IP did not end within "
-                        + limit.toMillis()
-                        + " ms");
     }
 
     private String noInterface() {

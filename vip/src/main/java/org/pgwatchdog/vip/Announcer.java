@@ -2,8 +2,10 @@ package org.pgwatchdog.vip;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.vip.linux.Capability;
 import org.pgwatchdog.vip.linux.InterfaceTable;
 import org.pgwatchdog.vip.linux.Link;
@@ -19,6 +21,7 @@ final class Announcer {
     static final String ANNOUNCED = "announced";
 
     private static final Logger LOG = LoggerFactory.getLogger(Announcer.class);
+    private static final String THREAD = "pgwatchdog-vip-announcer";
 
     private final LocalVip local;
 
@@ -51,10 +54,14 @@ final class Announcer {
     void repeat(Link link) {
         long mine = generation.incrementAndGet();
         if (link.hasNeighbours()) {
-            Thread.ofVirtual()
-                    .name("pgwatchdog-vip-announcer")
-                    .start(() -> again(link.name(), mine));
+            Thread.ofVirtual().name(THREAD).start(() -> again(link.name(), mine));
         }
+    }
+
+    /// Announces the address, in the background only, through an interface that does not have it but answers for it.
+    void announceThrough(String device) {
+        long mine = generation.incrementAndGet();
+        Thread.ofVirtual().name(THREAD).start(() -> through(device, mine));
     }
 
     /// Stops announcing, because the address leaves this host.
@@ -80,14 +87,8 @@ final class Announcer {
     }
 
     private void again(String device, long mine) {
-        Duration elapsed = Duration.ZERO;
         try {
-            for (Duration at : VipLimits.ANNOUNCE_AGAIN_AFTER) {
-                Thread.sleep(at.minus(elapsed));
-                elapsed = at;
-                if (generation.get() != mine) {
-                    return;
-                }
+            for (int round = 0; awaitRepetition(round, mine); round++) {
                 InterfaceTable table = local.table();
                 Optional<Link> link = table.link(device).filter(Link::carries);
                 if (link.isPresent()
@@ -96,13 +97,37 @@ final class Announcer {
                     NeighbourAnnouncement.send(link.get(), local.address());
                 }
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         } catch (IOException e) {
             // Who may not announce has been told so, or has arping_cmd for it.
             if (!(e instanceof SystemCallException refused && refused.lacksPrivilege())) {
                 LOG.warn("announcing the virtual IP again failed: error={}", e.getMessage());
             }
         }
+    }
+
+    private void through(String device, long mine) {
+        int round = 0;
+        try {
+            do {
+                Optional<Link> link = local.table().link(device).filter(Link::carries);
+                if (link.filter(Link::hasNeighbours).isPresent()) {
+                    NeighbourAnnouncement.send(link.get(), local.address());
+                }
+            } while (awaitRepetition(round++, mine));
+        } catch (IOException e) {
+            LOG.warn("announcing the virtual IP failed: error={}", e.getMessage());
+        }
+    }
+
+    /// Waits from the announcement before until this repetition, counted from 0.
+    ///
+    /// @return false if there is no such repetition, or it is no longer wanted
+    private boolean awaitRepetition(int round, long mine) {
+        List<Duration> times = VipLimits.ANNOUNCE_AGAIN_AFTER;
+        if (round >= times.size()) {
+            return false;
+        }
+        Duration before = round == 0 ? Duration.ZERO : times.get(round - 1);
+        return Waits.sleep(times.get(round).minus(before)) && generation.get() == mine;
     }
 }

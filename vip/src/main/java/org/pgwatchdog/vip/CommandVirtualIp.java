@@ -2,7 +2,6 @@ package org.pgwatchdog.vip;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.command.CommandOutcome;
@@ -71,7 +70,7 @@ public final class CommandVirtualIp implements VirtualIp {
 
     @Override
     public VipOutcome acquire(Duration limit, VipLease lease) {
-        return turns.run(
+        return turns.change(
                 limit,
                 budget -> {
                     kernel.begin(lease);
@@ -80,8 +79,7 @@ public final class CommandVirtualIp implements VirtualIp {
                         kernel.end();
                     }
                     return outcome;
-                },
-                () -> busy(limit));
+                });
     }
 
     @Override
@@ -112,7 +110,7 @@ public final class CommandVirtualIp implements VirtualIp {
 
     @Override
     public VipOutcome release(Duration limit) {
-        return turns.run(limit, this::drop, () -> busy(limit));
+        return turns.change(limit, this::drop);
     }
 
     @Override
@@ -122,8 +120,7 @@ public final class CommandVirtualIp implements VirtualIp {
 
     @Override
     public LeftOvers cleanUp(Duration limit) {
-        return turns.run(
-                limit, this::clean, () -> new LeftOvers(List.of(), List.of(busy(limit).detail())));
+        return turns.cleanUp(limit, this::clean);
     }
 
     @Override
@@ -256,7 +253,11 @@ public final class CommandVirtualIp implements VirtualIp {
         }
         return budget.spent()
                 ? new VipOutcome.TimedOut(
-                        "verifying " + ip + " took longer than " + millis(budget.limit()))
+                        "verifying "
+                                + ip
+                                + " took longer than "
+                                + budget.limit().toMillis()
+                                + " ms")
                 : new VipOutcome.Failed(
                         "if_up_cmd succeeded, but "
                                 + ip
@@ -265,18 +266,16 @@ public final class CommandVirtualIp implements VirtualIp {
 
     private VipOutcome drop(TimeBudget budget) {
         stopAnnouncing();
-        boolean inOrder = !kernel.hasRunOut();
-        boolean takenOver = kernel.isLongOver();
-        kernel.end();
+        KernelLease.Ending ending = kernel.end();
         if ((ownsAddress() || last == Last.NOTHING) && local.surelyAbsent()) {
             last = Last.NOTHING;
-            if (takenOver) {
+            if (ending == KernelLease.Ending.TAKEN_OVER) {
                 local.resetConnections();
             }
             return new VipOutcome.Released(AddressText.of(settings.address()) + " is not here");
         }
         last = Last.UNCERTAIN;
-        if (inOrder) {
+        if (ending == KernelLease.Ending.IN_ORDER) {
             local.resetConnections();
         }
         CommandOutcome down = run(settings.ifDown(), budget);
@@ -305,22 +304,9 @@ public final class CommandVirtualIp implements VirtualIp {
         if (local.surelyAbsent()) {
             return LeftOvers.NONE;
         }
-        var removed = new ArrayList<String>();
-        CommandOutcome down = run(settings.ifDown(), budget);
-        try {
-            if (down.succeeded() && local.surelyAbsent()) {
-                removed.add(AddressText.of(settings.address()) + " was removed by if_down_cmd");
-            }
-            removed.addAll(local.removeEverywhere());
-            return new LeftOvers(removed, List.of());
-        } catch (IOException e) {
-            return new LeftOvers(
-                    removed,
-                    List.of(
-                            AddressText.of(settings.address())
-                                    + " is still here: "
-                                    + e.getMessage()));
-        }
+        boolean gone = run(settings.ifDown(), budget).succeeded() && local.surelyAbsent();
+        String byCommand = AddressText.of(settings.address()) + " was removed by if_down_cmd";
+        return local.cleanUp(gone ? List.of(byCommand) : List.of());
     }
 
     private CommandOutcome run(CommandTemplate template, TimeBudget budget) {
@@ -338,16 +324,7 @@ public final class CommandVirtualIp implements VirtualIp {
                 : new VipOutcome.Failed(text);
     }
 
-    private VipOutcome busy(Duration limit) {
-        return new VipOutcome.TimedOut(
-                "an earlier operation on the virtual IP did not end within " + millis(limit));
-    }
-
     private boolean ownsAddress() {
         return settings.verification() == VipVerification.LOCAL_ADDRESS;
-    }
-
-    private static String millis(Duration time) {
-        return time.toMillis() + " ms";
     }
 }

@@ -5,10 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.pgwatchdog.command.time.Waits;
 
 /// The steps of a takeover and of a step-down: the operator's command, then the virtual IP (protocol v4, 11.3; native
 /// `wd_escalation.c`).
@@ -105,16 +104,11 @@ public final class EscalationSequence {
                                         succeeded.complete(false);
                                     }
                                 })));
-        long half = limit.toNanos() / 2;
+        Duration headStart = atMostHalf(HEAD_START, limit);
         try {
-            boolean done =
-                    succeeded.get(Math.min(half, HEAD_START.toNanos()), TimeUnit.NANOSECONDS);
-            return done ? "" : " failed";
-        } catch (TimeoutException _) {
-            return " still runs";
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return " still runs";
+            return Waits.answer(succeeded, headStart)
+                    .map(done -> done ? "" : " failed")
+                    .orElse(" still runs");
         } catch (ExecutionException broken) {
             throw new IllegalStateException(broken);
         }
@@ -132,7 +126,7 @@ public final class EscalationSequence {
     public VipOutcome down(Duration limit) {
         var budget = new TimeBudget(limit);
         endLast(Optional.empty());
-        boolean done = runCommand(onDown, limit);
+        boolean done = onDown.run(address, atMostHalf(commandTimeout, limit)).isEmpty();
         VipOutcome outcome = vip.release(budget.remaining());
         return done ? outcome : outcome.noting(onDown.key() + " failed");
     }
@@ -144,11 +138,9 @@ public final class EscalationSequence {
         return lease.get().map(rest -> vip.reassert(limit, rest)).orElse(LEASE_OVER);
     }
 
-    /// Whether the command succeeded. Its runner logs a failure.
-    private boolean runCommand(EscalationCommand command, Duration limit) {
+    private static Duration atMostHalf(Duration wanted, Duration limit) {
         // Not dividedBy: its first use takes some 50 ms, here those of a takeover.
         Duration half = Duration.ofNanos(limit.toNanos() / 2);
-        return command.run(address, half.compareTo(commandTimeout) < 0 ? half : commandTimeout)
-                .isEmpty();
+        return half.compareTo(wanted) < 0 ? half : wanted;
     }
 }

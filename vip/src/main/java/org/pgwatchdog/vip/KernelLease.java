@@ -37,6 +37,16 @@ final class KernelLease {
     private long endsNanos;
     private long lengthNanos;
 
+    /// How a lease stood when its address was to be dropped.
+    enum Ending {
+        /// It was renewed until then, or there was none.
+        IN_ORDER,
+        /// Three quarters of it had passed since its last renewal, which does not happen before an orderly release.
+        RUN_OUT,
+        /// It had been over for so long that another node has the address, if any can: this host was frozen.
+        TAKEN_OVER
+    }
+
     KernelLease(LocalVip local) {
         this.local = local;
     }
@@ -109,21 +119,11 @@ final class KernelLease {
         }
     }
 
-    /// Whether three quarters of the lease have passed since its last renewal, which does not happen before an orderly
-    /// release. False without a lease.
-    synchronized boolean hasRunOut() {
-        return lengthNanos > 0 && endsNanos - System.nanoTime() < lengthNanos / 4;
-    }
-
-    /// Whether the lease has been over for so long that another node has the address, if any can: this host was frozen.
-    synchronized boolean isLongOver() {
-        return lengthNanos > 0 && System.nanoTime() - endsNanos > TAKEN_OVER_AFTER.toNanos();
-    }
-
     /// Ends the renewals, because the address is about to be dropped. The kernel then removes it after a second even if
     /// the drop hangs; otherwise the lease of a paused cluster might keep it for minutes.
-    synchronized void end() {
-        if (on && lengthNanos > 0 && outlivesDrop(endsNanos - System.nanoTime())) {
+    synchronized Ending end() {
+        long left = endsNanos - System.nanoTime();
+        if (on && lengthNanos > 0 && outlivesDrop(left)) {
             try {
                 limit(1);
             } catch (IOException e) {
@@ -132,6 +132,10 @@ final class KernelLease {
         }
         on = false;
         held = List.of();
+        if (lengthNanos == 0 || left >= lengthNanos / 4) {
+            return Ending.IN_ORDER;
+        }
+        return -left > TAKEN_OVER_AFTER.toNanos() ? Ending.TAKEN_OVER : Ending.RUN_OUT;
     }
 
     /// Whether the remaining time is long enough to be cut to one second. The kernel may take two seconds for that, and

@@ -133,6 +133,20 @@ final class LocalVip {
         return remove(_ -> true);
     }
 
+    /// Removes the address wherever an earlier run has left it.
+    ///
+    /// @param removed what has been removed already, one line each
+    LeftOvers cleanUp(List<String> removed) {
+        var all = new ArrayList<>(removed);
+        try {
+            all.addAll(removeEverywhere());
+            return new LeftOvers(all, List.of());
+        } catch (IOException e) {
+            return new LeftOvers(
+                    all, List.of(AddressText.of(address) + " is still here: " + e.getMessage()));
+        }
+    }
+
     /// Removes the address from one interface.
     List<String> removeFrom(Link link) throws IOException {
         return remove(present -> present.index() == link.index());

@@ -1,6 +1,7 @@
 package org.pgwatchdog.vip;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -9,6 +10,22 @@ import java.util.function.Supplier;
 /// Runs the operations on one virtual IP one after the other. Each waits for its turn at most for its own limit.
 public final class OneAtATime {
     private final ReentrantLock lock = new ReentrantLock();
+
+    /// Raises or drops the address with the rest of the limit; times out if an earlier operation does not end in time.
+    public VipOutcome change(Duration limit, Function<TimeBudget, VipOutcome> operation) {
+        return run(limit, operation, () -> new VipOutcome.TimedOut(busy(limit)));
+    }
+
+    /// The same for removing what an earlier run has left.
+    LeftOvers cleanUp(Duration limit, Function<TimeBudget, LeftOvers> operation) {
+        return run(limit, operation, () -> new LeftOvers(List.of(), List.of(busy(limit))));
+    }
+
+    private static String busy(Duration limit) {
+        return "an earlier operation on the virtual IP did not end within "
+                + limit.toMillis()
+                + " ms";
+    }
 
     /// Runs the operation with the rest of the limit.
     ///

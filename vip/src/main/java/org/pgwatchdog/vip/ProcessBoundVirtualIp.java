@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.vip.drift.VipMonitor;
-import org.pgwatchdog.vip.linux.Link;
-import org.pgwatchdog.vip.linux.NeighbourAnnouncement;
 import org.pgwatchdog.vip.linux.TunnelDevice;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,12 +24,12 @@ public final class ProcessBoundVirtualIp implements VirtualIp {
 
     private final AddressVirtualIpSettings settings;
     private final LocalVip local;
+    private final Announcer announcer;
 
     /// Removes the address from whatever interface has it.
     private final AddressVirtualIp anywhere;
 
     private volatile @Nullable Tunnel tunnel;
-    private volatile boolean announces;
 
     private record Tunnel(TunnelDevice device, AddressVirtualIp address) {}
 
@@ -39,6 +37,7 @@ public final class ProcessBoundVirtualIp implements VirtualIp {
     public ProcessBoundVirtualIp(AddressVirtualIpSettings settings) {
         this.settings = settings;
         this.local = new LocalVip(settings.address());
+        this.announcer = new Announcer(local);
         this.anywhere = new AddressVirtualIp(settings);
     }
 
@@ -91,8 +90,7 @@ public final class ProcessBoundVirtualIp implements VirtualIp {
             return new VipOutcome.Failed("an interface for " + settings.address() + ": " + e);
         }
         if (outcome.succeeded()) {
-            announces = true;
-            Thread.ofVirtual().name("pgwatchdog-vip-announcer").start(this::announce);
+            announcer.announceThrough(settings.device());
         }
         return outcome;
     }
@@ -109,33 +107,6 @@ public final class ProcessBoundVirtualIp implements VirtualIp {
         return now;
     }
 
-    private void announce() {
-        Tunnel mine = tunnel;
-        Duration elapsed = Duration.ZERO;
-        try {
-            say();
-            for (Duration at : VipLimits.ANNOUNCE_AGAIN_AFTER) {
-                Thread.sleep(at.minus(elapsed));
-                elapsed = at;
-                if (!announces || mine == null || !mine.equals(tunnel)) {
-                    return;
-                }
-                say();
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        } catch (IOException e) {
-            LOG.warn("announcing the virtual IP failed: error={}", e.getMessage());
-        }
-    }
-
-    private void say() throws IOException {
-        Optional<Link> link = local.table().link(settings.device()).filter(Link::carries);
-        if (link.filter(Link::hasNeighbours).isPresent()) {
-            NeighbourAnnouncement.send(link.get(), settings.address());
-        }
-    }
-
     @Override
     public void renew(VipLease lease) {
         Tunnel now = tunnel;
@@ -146,7 +117,7 @@ public final class ProcessBoundVirtualIp implements VirtualIp {
 
     @Override
     public void stopAnnouncing() {
-        announces = false;
+        announcer.stop();
     }
 
     @Override
@@ -163,6 +134,7 @@ public final class ProcessBoundVirtualIp implements VirtualIp {
     }
 
     private synchronized void closeTunnel() {
+        announcer.stop();
         Tunnel last = tunnel;
         tunnel = null;
         if (last != null) {

@@ -114,13 +114,13 @@ public final class AwsVirtualIp implements VirtualIp {
         permit.revoke();
         WritePermit mine = WritePermit.of(lease, pace);
         permit = mine;
-        return turns.run(limit, budget -> raise(budget, lease, mine), () -> busy(limit));
+        return turns.change(limit, budget -> raise(budget, lease, mine));
     }
 
     @Override
     public VipOutcome release(Duration limit) {
         permit.revoke();
-        return turns.run(limit, this::drop, () -> busy(limit));
+        return turns.change(limit, this::drop);
     }
 
     @Override
@@ -145,10 +145,7 @@ public final class AwsVirtualIp implements VirtualIp {
         if (local.isEmpty() || !leadsHere || !permit.getAsBoolean()) {
             return acquire(limit, lease);
         }
-        return turns.run(
-                limit,
-                budget -> local.get().reassert(budget.remaining(), lease),
-                () -> busy(limit));
+        return turns.change(limit, budget -> local.get().reassert(budget.remaining(), lease));
     }
 
     @Override
@@ -371,12 +368,5 @@ public final class AwsVirtualIp implements VirtualIp {
             known = made;
             return made;
         }
-    }
-
-    private static VipOutcome busy(Duration limit) {
-        return new VipOutcome.TimedOut(
-                "an earlier operation on the virtual IP did not end within "
-                        + limit.toMillis()
-                        + " ms");
     }
 }
