@@ -2,6 +2,7 @@ package org.pgwatchdog.core.cluster;
 
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.core.common.EscalationSteps;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.model.ClusterSnapshot.VipPhase;
@@ -12,18 +13,12 @@ import org.pgwatchdog.core.model.NodeId;
 /// state machine of its own, so that the node never waits for the driver. Dropping starts at once, whatever else is
 /// going on. Raising waits for a running drop, but at most for the configured patience.
 public final class Escalation {
-    /// A failed escalation or de-escalation is tried again after this time.
-    private static final Duration ESCALATION_RETRY = Duration.ofSeconds(1);
-
-    /// How often that pause doubles, once with each round of attempts in vain: up to 8 s.
+    /// How often the pause after a failed escalation doubles, once with each round of attempts in vain: up to 8 s.
     private static final int DOUBLINGS_MAX = 3;
 
     /// How long a node that could not raise the VIP ranks behind the others, so that each of them gets its turn. Longer
     /// than three nodes need to fail by time-outs.
     private static final Duration FAILURE_COUNTS = Duration.ofMinutes(3);
-
-    /// Attempts to escalate, the first included, before the leader hands over (safety rule S9).
-    private static final int ESCALATION_ATTEMPTS_MAX = 3;
 
     /// How long a leader that has handed over keeps the virtual IP after its successor has announced it on the
     /// network: neighbours may have missed the announcement, which is repeated after 50 ms.
@@ -68,12 +63,12 @@ public final class Escalation {
     }
 
     /// Whether no change of the VIP is in progress. Also true while a drop is overdue or has failed
-    /// [#ESCALATION_ATTEMPTS_MAX] times, because a process that ends must not wait for ever.
+    /// [EscalationSteps#ATTEMPTS_MAX] times, because a process that ends must not wait for ever.
     public boolean isSettled() {
         return switch (phase) {
             case IDLE, ESCALATED -> true;
             case DEESCALATING ->
-                    overdue || (betweenAttempts && attempts >= ESCALATION_ATTEMPTS_MAX);
+                    overdue || (betweenAttempts && attempts >= EscalationSteps.ATTEMPTS_MAX);
             case ESCALATING, FAILED -> false;
         };
     }
@@ -224,10 +219,7 @@ public final class Escalation {
             down();
             return;
         }
-        cluster.out()
-                .warn(
-                        NoticeCode.VIP_VANISHED,
-                        "the virtual IP vanished from this host; raising it again");
+        cluster.out().add(EscalationSteps.vanished());
         phase = VipPhase.ESCALATING;
         attempts = 1;
         ticket++;
@@ -248,7 +240,7 @@ public final class Escalation {
             deadline = MonotonicTime.NEVER;
             guarded();
             hasWorked();
-            cluster.out().info(NoticeCode.ESCALATION_DONE, "watchdog: escalation done: " + detail);
+            cluster.out().add(EscalationSteps.raised(detail));
             return false;
         }
         cluster.out()
@@ -257,7 +249,7 @@ public final class Escalation {
                         "watchdog: escalation failed (attempt "
                                 + attempts
                                 + " of "
-                                + ESCALATION_ATTEMPTS_MAX
+                                + EscalationSteps.ATTEMPTS_MAX
                                 + "): "
                                 + detail);
         return failed();
@@ -276,7 +268,7 @@ public final class Escalation {
                 .error(
                         NoticeCode.ESCALATION_FAILED,
                         "watchdog: escalation given up: another node is ready for it");
-        attempts = ESCALATION_ATTEMPTS_MAX;
+        attempts = EscalationSteps.ATTEMPTS_MAX;
         return failed();
     }
 
@@ -289,7 +281,7 @@ public final class Escalation {
             downFailed("watchdog: de-escalation failed, trying again: " + detail);
             return;
         }
-        cluster.out().info(NoticeCode.DEESCALATION_DONE, "watchdog: de-escalation done: " + detail);
+        cluster.out().add(EscalationSteps.dropped(detail));
         settleDown();
     }
 
@@ -334,7 +326,7 @@ public final class Escalation {
 
     private boolean failed() {
         phase = VipPhase.FAILED;
-        if (attempts < ESCALATION_ATTEMPTS_MAX) {
+        if (attempts < EscalationSteps.ATTEMPTS_MAX) {
             deadline = cluster.now().plus(pause());
             return false;
         }
@@ -350,7 +342,7 @@ public final class Escalation {
     }
 
     private Duration pause() {
-        return ESCALATION_RETRY.multipliedBy(1L << roundsInVain);
+        return EscalationSteps.RETRY.multipliedBy(1L << roundsInVain);
     }
 
     private boolean nobodyElseCan() {
@@ -387,7 +379,7 @@ public final class Escalation {
         attempts++;
         ticket++;
         deadline = cluster.now().plus(cluster.config().escalationPatience());
-        cluster.out().info(NoticeCode.DEESCALATION_STARTED, "watchdog: de-escalation started");
+        cluster.out().add(EscalationSteps.dropping());
         cluster.out().add(new Effect.Deescalate(ticket));
     }
 
@@ -400,7 +392,7 @@ public final class Escalation {
         }
         overdue = false;
         betweenAttempts = true;
-        deadline = cluster.now().plus(ESCALATION_RETRY);
+        deadline = cluster.now().plus(EscalationSteps.RETRY);
     }
 
     /// Lets a raise that waits for this drop begin. The drop is not started again, because that would only kill a
@@ -427,7 +419,7 @@ public final class Escalation {
         attempts++;
         ticket++;
         deadline = cluster.now().plus(cluster.config().escalationPatience());
-        cluster.out().info(NoticeCode.ESCALATION_STARTED, "watchdog: escalation started");
+        cluster.out().add(EscalationSteps.raising());
         cluster.lease().tellDriverAgain();
         // Nothing has moved, so the escalation command does not run again.
         cluster.out().add(isHere ? new Effect.ReassertVip(ticket) : new Effect.Escalate(ticket));

@@ -3,13 +3,13 @@ package org.pgwatchdog.core.legacy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import org.pgwatchdog.core.common.Effects;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
-import org.pgwatchdog.core.effect.NoticeLevel;
 
 /// The effects of the current step, in order of execution, and the complaints made so far. Each defect of a peer is
 /// reported once, however often it shows.
-final class LegacyOutbox {
+final class LegacyOutbox implements Effects {
     /// Different complaints that are remembered, so that each is reported once. Beyond this number, new ones are not
     /// reported.
     private static final int COMPLAINTS_MAX = 1_024;
@@ -21,20 +21,9 @@ final class LegacyOutbox {
         effects.add(effect);
     }
 
-    void add(Effect effect) {
+    @Override
+    public void add(Effect effect) {
         effects.add(new LegacyEffect.Shared(effect));
-    }
-
-    void info(NoticeCode code, String text) {
-        add(new Effect.Notice(code, NoticeLevel.INFO, text));
-    }
-
-    void warn(NoticeCode code, String text) {
-        add(new Effect.Notice(code, NoticeLevel.WARN, text));
-    }
-
-    void error(NoticeCode code, String text) {
-        add(new Effect.Notice(code, NoticeLevel.ERROR, text));
     }
 
     /// Adds a warning, once for each subject.

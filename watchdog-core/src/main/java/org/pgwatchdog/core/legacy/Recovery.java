@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.pgwatchdog.core.common.RecoveryTexts;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.event.Event;
@@ -104,19 +105,11 @@ final class Recovery {
     }
 
     private Optional<String> whyNotBegin() {
-        if (active) {
-            return Optional.of(
-                    "online recovery is already in progress, started by "
-                            + (own ? "this node" : "a peer that does not say who it is")
-                            + "; it ends when that node ends it, or "
-                            + RecoveryLimits.LENGTH_MAX.toMinutes()
-                            + " min after its start");
-        }
-        if (isTelling()) {
-            return Optional.of(
-                    "the other nodes are being told that online recovery has ended; try again in a few"
-                            + " seconds");
-        }
+        String initiator = own ? "this node" : "a peer that does not say who it is";
+        return RecoveryTexts.whyNotBegin(ifActive(initiator), isTelling()).or(this::whyNoMember);
+    }
+
+    private Optional<String> whyNoMember() {
         return switch (node.phase()) {
             case ACTIVE -> Optional.empty();
             case STANDBY ->
@@ -129,18 +122,11 @@ final class Recovery {
     }
 
     private Optional<String> whyNotEnd(boolean force) {
-        if (isTelling()) {
-            return Optional.of(
-                    "the other nodes have not all answered yet; try again in a few seconds");
-        }
-        if (own || force) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                (active
-                                ? "online recovery was started by another node: end it there"
-                                : "no online recovery was started here")
-                        + "; --force tells all nodes anyway that it has ended");
+        return RecoveryTexts.whyNotEnd(ifActive("another node"), isTelling(), own || force);
+    }
+
+    private Optional<String> ifActive(String initiator) {
+        return active ? Optional.of(initiator) : Optional.empty();
     }
 
     private boolean isTelling() {
@@ -194,8 +180,7 @@ final class Recovery {
 
     private static String agreement(Request request) {
         List<Member> agreed = request.round().agreed();
-        return (request.begins() ? "online recovery begins" : "online recovery has ended")
-                + (agreed.isEmpty() ? "; no other node is there" : "; agreed: " + agreed);
+        return RecoveryTexts.agreement(request.begins(), agreed.isEmpty() ? "" : agreed.toString());
     }
 
     private static String dissent(Request request, List<BroadcastRequest.Reply> others) {
@@ -208,7 +193,8 @@ final class Recovery {
                         case FAILED -> " does not answer";
                         case AGREED, REFUSED ->
                                 request.begins()
-                                        ? refusalOfBeginning(reply)
+                                        ? " refuses: "
+                                                + RecoveryTexts.causeOfRefusal(isAtOnce(reply))
                                         : " refuses; see its log";
                     });
         }
@@ -216,14 +202,6 @@ final class Recovery {
             text.append("; its clients may still be held back: repeat with --force");
         }
         return text.toString();
-    }
-
-    private static String refusalOfBeginning(BroadcastRequest.Reply reply) {
-        return isAtOnce(reply)
-                ? " refuses: it is in another online recovery, or a pgwatchdog without"
-                        + " bridge_recovery_begin_command; see its log"
-                : " refuses: its clients did not leave within its recovery_timeout; see"
-                        + " client_idle_limit_in_recovery";
     }
 
     /// The nodes that may be holding back clients although not all agreed. A node that refuses at once is busy with

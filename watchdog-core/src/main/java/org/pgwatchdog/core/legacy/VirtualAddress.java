@@ -1,6 +1,6 @@
 package org.pgwatchdog.core.legacy;
 
-import java.time.Duration;
+import org.pgwatchdog.core.common.EscalationSteps;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.model.ClusterSnapshot.VipPhase;
@@ -10,12 +10,6 @@ import org.pgwatchdog.core.model.MonotonicTime;
 /// once, whatever else is in progress. Raising waits for a drop in progress, but for a limited time. Without
 /// `delegate_IP` the driver only runs the command.
 final class VirtualAddress {
-    /// Time after which a failed escalation is tried again.
-    private static final Duration ESCALATION_RETRY = Duration.ofSeconds(1);
-
-    /// Attempts at an escalation; then the node hands over.
-    private static final int ESCALATION_ATTEMPTS_MAX = 3;
-
     private final LegacyNode node;
     private VipPhase phase = VipPhase.IDLE;
     private boolean wanted;
@@ -73,10 +67,7 @@ final class VirtualAddress {
         if (phase != VipPhase.ESCALATED || node.config().delegateIp().isEmpty()) {
             return;
         }
-        node.out()
-                .warn(
-                        NoticeCode.VIP_VANISHED,
-                        "the virtual IP vanished from this host; raising it again");
+        node.out().add(EscalationSteps.vanished());
         phase = VipPhase.ESCALATING;
         attempts = 1;
         arm();
@@ -90,7 +81,7 @@ final class VirtualAddress {
         if (succeeded) {
             phase = VipPhase.ESCALATED;
             deadline = MonotonicTime.NEVER;
-            node.out().info(NoticeCode.ESCALATION_DONE, "watchdog: escalation done: " + detail);
+            node.out().add(EscalationSteps.raised(detail));
             return;
         }
         node.out()
@@ -105,8 +96,7 @@ final class VirtualAddress {
             return;
         }
         if (succeeded) {
-            node.out()
-                    .info(NoticeCode.DEESCALATION_DONE, "watchdog: de-escalation done: " + detail);
+            node.out().add(EscalationSteps.dropped(detail));
             settle();
         } else {
             node.out()
@@ -131,14 +121,14 @@ final class VirtualAddress {
 
     private void upFailed() {
         phase = VipPhase.FAILED;
-        impossible = attempts >= ESCALATION_ATTEMPTS_MAX;
-        deadline = node.now().plus(ESCALATION_RETRY);
+        impossible = attempts >= EscalationSteps.ATTEMPTS_MAX;
+        deadline = node.now().plus(EscalationSteps.RETRY);
     }
 
     /// Tries a failed or hanging drop again, but not for ever: a process that ends must not wait, and the kernel
     /// removes the address at the end of the lease anyway.
     private void downFailed() {
-        if (attempts >= ESCALATION_ATTEMPTS_MAX) {
+        if (attempts >= EscalationSteps.ATTEMPTS_MAX) {
             settle();
         } else {
             startDown();
@@ -157,14 +147,14 @@ final class VirtualAddress {
     private void startUp() {
         phase = VipPhase.ESCALATING;
         arm();
-        node.out().info(NoticeCode.ESCALATION_STARTED, "watchdog: escalation started");
+        node.out().add(EscalationSteps.raising());
         node.out().add(new Effect.Escalate(ticket));
     }
 
     private void startDown() {
         phase = VipPhase.DEESCALATING;
         arm();
-        node.out().info(NoticeCode.DEESCALATION_STARTED, "watchdog: de-escalation started");
+        node.out().add(EscalationSteps.dropping());
         node.out().add(new Effect.Deescalate(ticket));
     }
 

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.cluster.Cluster;
 import org.pgwatchdog.core.cluster.ForwardedRequests;
 import org.pgwatchdog.core.cluster.RemoteNode;
+import org.pgwatchdog.core.common.RecoveryTexts;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.event.Event;
@@ -98,7 +99,12 @@ final class OnlineRecovery {
 
     void requested(Event.RecoveryRequested order) {
         boolean begins = order.phase() == RecoveryPhase.START;
-        Optional<String> refusal = begins ? whyNotBegin() : whyNotEnd(order.force());
+        Optional<String> refusal =
+                begins
+                        ? RecoveryTexts.whyNotBegin(initiator, question != null)
+                                .or(this::whyNoMember)
+                        : RecoveryTexts.whyNotEnd(
+                                initiator, question != null, own || order.force());
         if (refusal.isPresent()) {
             answer(order.client(), false, refusal.get());
             return;
@@ -120,22 +126,9 @@ final class OnlineRecovery {
         conclude();
     }
 
-    private Optional<String> whyNotBegin() {
+    private Optional<String> whyNoMember() {
         WatchdogState state = cluster.local().state();
         boolean member = state == WatchdogState.LEADER || state == WatchdogState.STANDBY;
-        if (isUnderWay()) {
-            return Optional.of(
-                    "online recovery is already in progress, started by "
-                            + initiator.orElse("this node")
-                            + "; it ends when that node ends it, or "
-                            + RecoveryLimits.LENGTH_MAX.toMinutes()
-                            + " min after its start");
-        }
-        if (question != null) {
-            return Optional.of(
-                    "the other nodes are being told that online recovery has ended; try again in a few"
-                            + " seconds");
-        }
         if (!member || cluster.leader().isEmpty()) {
             return Optional.of(
                     "this node is " + state.label() + ", no member of a cluster with a leader");
@@ -145,22 +138,6 @@ final class OnlineRecovery {
 
     private boolean hasQuorum() {
         return cluster.snapshot(cluster.now()).quorum().permitsEscalation();
-    }
-
-    private Optional<String> whyNotEnd(boolean force) {
-        if (question != null) {
-            return Optional.of(
-                    "the other nodes have not all answered yet; try again in a few seconds");
-        }
-        if (own || force) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                initiator
-                                .map(name ->
-                                        "online recovery was started by " + name + ": end it there")
-                                .orElse("no online recovery was started here")
-                        + "; --force tells all nodes anyway that it has ended");
     }
 
     /// Handles a packet that answers the operator's question.
@@ -272,14 +249,6 @@ final class OnlineRecovery {
     /// An operator's order to begin or end online recovery, as sent to all other nodes, and their answers. One refusal
     /// to begin settles it.
     private static final class Question {
-        private static final String AT_ONCE =
-                ": it is in another online recovery, or a pgwatchdog without"
-                        + " bridge_recovery_begin_command; see its log";
-
-        private static final String LATE =
-                ": its clients did not leave within its recovery_timeout; see"
-                        + " client_idle_limit_in_recovery";
-
         private final Event.RecoveryRequested order;
         private final int id;
         private final MonotonicTime asked;
@@ -356,12 +325,10 @@ final class OnlineRecovery {
         String outcome() {
             StringBuilder text = new StringBuilder();
             if (isAgreed()) {
-                text.append(begins() ? "online recovery begins" : "online recovery has ended");
-                text.append(agreed.isEmpty() ? "; no other node is there" : "; agreed: ");
-                text.append(names(agreed));
+                text.append(RecoveryTexts.agreement(begins(), names(agreed)));
             } else if (!refused.isEmpty()) {
                 text.append("refused by ").append(names(refused));
-                text.append(begins() ? (refusedAtOnce ? AT_ONCE : LATE) : "");
+                text.append(begins() ? ": " + RecoveryTexts.causeOfRefusal(refusedAtOnce) : "");
             } else {
                 text.append("no answer of ").append(names(awaited));
             }
