@@ -230,30 +230,10 @@ public final class LegacySimulation {
     }
 
     SimulationResult run() {
-        SimulationResult.Kind kind = SimulationResult.Kind.OK;
-        String detail = "";
-        try {
-            play();
-        } catch (Violation violation) {
-            kind = violation.kind();
-            detail = violation.text();
-        } catch (RuntimeException | AssertionError fault) {
-            Violation crash = CrashReport.of("outside of a step", fault);
-            kind = crash.kind();
-            detail = crash.text();
-        }
-        String verdict = kind + (detail.isEmpty() ? "" : ": " + detail);
-        out.ifPresent(stream -> stream.println(verdict));
-        return new SimulationResult(
-                kind,
-                options,
-                detail,
-                Duration.ofNanos(timeline.now()),
-                trace.steps(),
-                Duration.ZERO,
-                trace.fingerprint(),
-                trace.notices(),
-                kind == SimulationResult.Kind.OK ? List.of() : trace.lastLines());
+        SimulationResult result = trace.resultOf(options, this::play, () -> Duration.ZERO);
+        String detail = result.detail().isEmpty() ? "" : ": " + result.detail();
+        out.ifPresent(stream -> stream.println(result.kind() + detail));
+        return result;
     }
 
     private void play() {

@@ -111,29 +111,11 @@ public final class Simulation {
         Nemesis nemesis = new Nemesis(cluster, seed.derive("nemesis"), options.profile());
         out.ifPresent(stream -> printOptions(stream, cluster, nemesis));
         long started = nanoTime.getAsLong();
-        SimulationResult.Kind kind = SimulationResult.Kind.OK;
-        String detail = "";
-        try {
-            play(cluster, nemesis, seed.derive("start"));
-        } catch (Violation violation) {
-            kind = violation.kind();
-            detail = violation.text();
-        } catch (RuntimeException | AssertionError fault) {
-            Violation crash = CrashReport.of("outside of a step", fault);
-            kind = crash.kind();
-            detail = crash.text();
-        }
         SimulationResult result =
-                new SimulationResult(
-                        kind,
+                trace.resultOf(
                         options,
-                        detail,
-                        Duration.ofNanos(timeline.now()),
-                        trace.steps(),
-                        cluster.longestOverlap(),
-                        trace.fingerprint(),
-                        trace.notices(),
-                        kind == SimulationResult.Kind.OK ? List.of() : trace.lastLines());
+                        () -> play(cluster, nemesis, seed.derive("start")),
+                        cluster::longestOverlap);
         long took = nanoTime.getAsLong() - started;
         out.ifPresent(stream -> printVerdict(stream, result, took));
         return result;

@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumMap;
@@ -127,21 +128,27 @@ final class Trace {
         }
     }
 
-    long steps() {
-        return steps;
-    }
-
-    long fingerprint() {
-        return hash;
-    }
-
-    /// The number of notices by code.
-    Map<NoticeCode, Long> notices() {
-        return notices;
-    }
-
-    List<String> lastLines() {
-        return lastLines.stream().map(Line::inWords).toList();
+    /// Plays a whole run, which a [Violation] or a crash ends early, and sums it up.
+    ///
+    /// @param longestOverlap asked at the end
+    SimulationResult resultOf(
+            SimulationOptions options, Runnable play, Supplier<Duration> longestOverlap) {
+        Optional<Violation> failure = Optional.empty();
+        try {
+            play.run();
+        } catch (RuntimeException | AssertionError fault) {
+            failure = Optional.of(CrashReport.of("outside of a step", fault));
+        }
+        return new SimulationResult(
+                failure.map(Violation::kind).orElse(SimulationResult.Kind.OK),
+                options,
+                failure.map(Violation::text).orElse(""),
+                Duration.ofNanos(timeline.now()),
+                steps,
+                longestOverlap.get(),
+                hash,
+                notices,
+                failure.isEmpty() ? List.of() : lastLines.stream().map(Line::inWords).toList());
     }
 
     private record Line(long nanos, String who, Supplier<String> what) {
