@@ -82,7 +82,9 @@ final class DatabaseChecker {
         }
         requireOnce(life, operation);
         boolean isNew = known == null && !announced.contains(id);
-        if (isNew && resumed && life.snapshot().quorum().permitsEscalation()) {
+        // A leader that is alone with a witness store has had nobody to announce it to.
+        boolean heard = !cluster.witnessStore().isOn();
+        if (isNew && resumed && heard && life.snapshot().quorum().permitsEscalation()) {
             throw failure(life, operation, "resumes what nobody began");
         }
         if (isNew) {

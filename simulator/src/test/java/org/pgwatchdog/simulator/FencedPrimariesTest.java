@@ -65,7 +65,8 @@ final class FencedPrimariesTest {
     @ParameterizedTest
     @ValueSource(
             longs = {
-                145, 383, 672, 751, 766, 839, 913, 980, 1034, 1067, 2093, 2151, 2218, 2827, 2832
+                145, 383, 672, 751, 766, 839, 913, 980, 1034, 1067, 2093, 2151, 2218, 2827, 2832,
+                3398
             })
     void rareOrdersOfEventsKeepTheRules(long seed) {
         SimulationResult result = SilentRun.of(SilentRun.three(Profile.FENCED_PRIMARIES, seed));

@@ -6,11 +6,24 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.core.effect.NoticeCode;
 
 /// Two nodes and a witness store keep the promises of three nodes, whatever happens to any of them.
 final class WitnessSeedsTest {
     private static final int SEEDS = Integer.getInteger("simulator.seeds", 100);
+
+    /// A leader that is behind loses its lease for a moment; one that is elected again finishes its own failover.
+    @ParameterizedTest
+    @ValueSource(longs = {441, 455})
+    void rareOrdersOfEventsKeepTheRules(long seed) {
+        SimulationResult result =
+                SilentRun.of(
+                        new SimulationOptions(
+                                2, seed, SilentRun.SHORT, Profile.WITNESSED_PRIMARIES));
+
+        assertThat(result.ok()).as(() -> SilentRun.report(result)).isTrue();
+    }
 
     @ParameterizedTest
     @EnumSource(names = {"WITNESS", "WITNESSED_PRIMARIES"})

@@ -138,20 +138,23 @@ public final class PrimaryPermits {
 
     /// Chooses the holder. Called in each step.
     ///
+    /// @param asked whether this leader has heard what the other nodes know of the backends
     /// @param known whether the backend status is that of the cluster and no failover was left unfinished
-    public void tick(boolean known) {
-        if (!cluster.leadsLocally() || everywhere().isEmpty() || cluster.witness().holdsBack()) {
+    public void tick(boolean asked, boolean known) {
+        // Without a lease, others may be deciding.
+        boolean decides = cluster.leadsLocally() && (!isLimited() || cluster.lease().permits());
+        if (!decides || everywhere().isEmpty() || cluster.witness().holdsBack()) {
             return;
         }
         certain = known;
         int before = holder;
-        chooseHolder();
+        chooseHolder(asked);
         if (holder != before) {
             cluster.lease().askSoon();
         }
     }
 
-    private void chooseHolder() {
+    private void chooseHolder(boolean asked) {
         boolean resuming = replaced == NONE && cluster.now().isBefore(resumesUntil);
         if (holder != NONE && (resuming || (holder != replaced && mayWrite(holder)))) {
             return;
@@ -163,7 +166,8 @@ public final class PrimaryPermits {
             if (holder == primary || (holder == NONE ? !mayHaveRival(primary) : isOver(holder))) {
                 holder = primary;
             }
-        } else if (latest != null
+        } else if (asked
+                && latest != null
                 && mayTakeOver(latest)
                 && isNobodyPermittedBut(latest.backend())) {
             holder = latest.backend();
