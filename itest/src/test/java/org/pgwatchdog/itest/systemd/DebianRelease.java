@@ -13,7 +13,8 @@ public enum DebianRelease {
     /// Pgpool-II 4.1.4.
     BULLSEYE("postgresql-13-pgpool2"),
     /// Pgpool-II 4.3.5 as on this machine, but with nothing else that this machine has; and podman.
-    BOOKWORM("podman,crun"),
+    // Debootstrap picks nothing for a virtual package, such as podman's container-network-stack.
+    BOOKWORM("podman,crun,containernetworking-plugins"),
     /// Pgpool-II 4.6.1, and Patroni.
     TRIXIE("postgresql-17-pgpool2,patroni,etcd-server");
 
