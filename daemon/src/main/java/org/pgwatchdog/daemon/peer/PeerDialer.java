@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.session.ServerAddresses;
@@ -60,7 +61,7 @@ final class PeerDialer {
     /// The longest time until [#dial] says how it ended.
     static Duration limit() {
         return PeerMesh.RESOLVE_TIMEOUT.plus(
-                PeerSockets.CONNECT_TIMEOUT.multipliedBy(ServerAddresses.TRIED_MAX));
+                Durations.times(PeerSockets.CONNECT_TIMEOUT, ServerAddresses.TRIED_MAX));
     }
 
     /// Connects to a peer.
