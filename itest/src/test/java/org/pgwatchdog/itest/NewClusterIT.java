@@ -213,6 +213,43 @@ class NewClusterIT {
         awaitRows();
     }
 
+    /// As the `failover_command` of a native watchdog, and a script after it.
+    @Test
+    @Order(7)
+    void commandsDoTheSameWithoutDaemons() {
+        int old = primary();
+        int next = (old + 1) % ALL.size();
+        int third = (old + 2) % ALL.size();
+        machines.get(old)
+                .runAs("postgres", "psql", "-c", "ALTER USER pgwatchdog SUPERUSER")
+                .orThrow();
+        write();
+        awaitRows();
+        String pgpass =
+                """
+                sed -n 's/^pgwatchdog:TEXT/*:*:*:pgwatchdog:/p' /etc/pgpool2/pool_passwd |
+                    install -o postgres -m 600 /dev/stdin ~postgres/.pgpass
+                """;
+        ALL.forEach(id -> sh(id, pgpass + "systemctl stop pgpool2 pgwatchdog"));
+        sh(old, "systemctl kill -s KILL " + UNIT);
+
+        String promote = "promote --detached %d --old-primary %d --to %d";
+        assertThat(database(third, promote.formatted(next, old, third))).contains("nothing to do");
+        assertThat(database(third, promote.formatted(old, old, next)))
+                .contains("backend " + next + " is promoted");
+        assertThat(database(old, "follow " + old))
+                .contains("backend " + old + " streams from backend " + next);
+
+        machines.get(next)
+                .runAs("postgres", "psql", "-c", "INSERT INTO written VALUES (" + ++rows + ")")
+                .orThrow();
+        awaitRows();
+    }
+
+    private String database(int id, String words) {
+        return sh(id, "cd /; runuser -u postgres -- pgwatchdog database  " + words);
+    }
+
     private int primary() {
         Matcher line = Pattern.compile("\n(\\d) +pg.:5432 +up +primary").matcher(status());
         assertThat(line.find()).as(status()).isTrue();
