@@ -40,6 +40,9 @@ public final class LoginLine implements AutoCloseable {
     private volatile List<InetAddress> addresses = List.of();
     private volatile boolean closed;
 
+    /// Whether the pool has lent a session; guarded by [#opening].
+    private boolean proven;
+
     /// @param name the name of the pool, for logs and its threads
     /// @param limits the time limits of each login
     public LoginLine(String name, LoginTarget target, LoginTarget.Limits limits) {
@@ -108,9 +111,14 @@ public final class LoginLine implements AutoCloseable {
         lender.setCredentials(Credentials.of(target.user(), password));
         line.source.begin();
         try {
-            return new JdbcSession(lender.getConnection(), lender::evictConnection);
+            PgSession session = new JdbcSession(lender.getConnection(), lender::evictConnection);
+            proven = true;
+            return session;
         } catch (SQLException e) {
             SQLException cause = line.source.end();
+            if (!proven && line.source.hasLoggedIn()) {
+                discard(line);
+            }
             if (cause == null && e instanceof SQLTransientConnectionException) {
                 // The login ends before the pool's time limit, unless this process does not run.
                 throw SessionException.of(late(), FailureKind.UNSEEN);
@@ -121,6 +129,13 @@ public final class LoginLine implements AutoCloseable {
         } finally {
             line.source.end();
         }
+    }
+
+    /// A pool asks its first session for the default isolation level. If the server ends just then, the pool rejects every
+    /// later session (HikariCP `PoolBase.checkDefaultIsolation`).
+    private void discard(Pool line) {
+        pool = null;
+        Thread.ofVirtual().name(name + "-discard").start(line.lender::close);
     }
 
     private Pool newPool() {

@@ -17,6 +17,7 @@ final class SingleLoginSource implements DataSource {
     private @Nullable Thread asker;
     private @Nullable SQLException failure;
     private long question;
+    private boolean loggedIn;
 
     SingleLoginSource(Login login) {
         this.login = login;
@@ -37,6 +38,11 @@ final class SingleLoginSource implements DataSource {
             Thread.interrupted();
         }
         return failure;
+    }
+
+    /// Whether the pool has got a session from here.
+    synchronized boolean hasLoggedIn() {
+        return loggedIn;
     }
 
     /// Ends the current request. The login in progress ends by its own limits, and its session is then closed at once.
@@ -80,6 +86,7 @@ final class SingleLoginSource implements DataSource {
             connection.close();
             throw new SQLException("the login came too late");
         }
+        loggedIn = true;
         return connection;
     }
 

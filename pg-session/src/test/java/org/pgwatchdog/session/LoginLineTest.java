@@ -236,6 +236,24 @@ class LoginLineTest {
         }
     }
 
+    /// The request for TLS, the login, the pool's own questions, and ours.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void serverThatEndsDuringTheFirstLoginIsReachedLater(int message) throws Exception {
+        try (Forwarder forwarder = new Forwarder(0, server.port());
+                LoginLine line =
+                        line("127.0.0.1", forwarder.port(), "trusting", Duration.ofSeconds(2))) {
+            forwarder.cutAt(message);
+            assertThatThrownBy(() -> line.open().ask("SELECT 1", LIMIT))
+                    .isInstanceOf(SessionException.class);
+
+            await().ignoreExceptions()
+                    .untilAsserted(() ->
+                            assertThat(line.open().ask("SELECT 2", LIMIT))
+                                    .containsExactly(List.of("2")));
+        }
+    }
+
     @Test
     void closingGivesUpALoginThatIsUnderWay() throws Exception {
         try (ServerSocket mute = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {

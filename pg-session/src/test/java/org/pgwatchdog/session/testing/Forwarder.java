@@ -7,6 +7,7 @@ import java.net.Socket;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /// A port on loopback that leads to another one until it is closed: a server that can be made to vanish
 /// and come back without touching the real one.
@@ -15,6 +16,7 @@ public final class Forwarder implements AutoCloseable {
     private final int target;
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
     private final AtomicInteger served = new AtomicInteger();
+    private final AtomicInteger untilCut = new AtomicInteger();
 
     /// @param port 0 to choose one
     public Forwarder(int port, int target) throws IOException {
@@ -32,6 +34,11 @@ public final class Forwarder implements AutoCloseable {
         return served.get();
     }
 
+    /// Ends one connection instead of passing on the n-th message of its client, counted from now.
+    public void cutAt(int message) {
+        untilCut.set(message);
+    }
+
     private void accept() {
         while (!server.isClosed()) {
             try {
@@ -40,18 +47,24 @@ public final class Forwarder implements AutoCloseable {
                 sockets.add(front);
                 sockets.add(back);
                 served.incrementAndGet();
-                Thread.startVirtualThread(() -> pipe(front, back));
-                Thread.startVirtualThread(() -> pipe(back, front));
+                Thread.startVirtualThread(
+                        () -> pipe(front, back, () -> untilCut.decrementAndGet() == 0));
+                Thread.startVirtualThread(() -> pipe(back, front, () -> false));
             } catch (IOException e) {
                 // The next one, or the end.
             }
         }
     }
 
-    private static void pipe(Socket from, Socket to) {
+    private static void pipe(Socket from, Socket to, BooleanSupplier cuts) {
         try (from;
                 to) {
-            from.getInputStream().transferTo(to.getOutputStream());
+            byte[] bytes = new byte[8192];
+            int count = from.getInputStream().read(bytes);
+            while (count >= 0 && !cuts.getAsBoolean()) {
+                to.getOutputStream().write(bytes, 0, count);
+                count = from.getInputStream().read(bytes);
+            }
         } catch (IOException e) {
             // The other direction ended first.
         }
