@@ -142,6 +142,7 @@ class AwsStepUsageTest {
                     """
                     delegate_ip = '20.0.0.50'
                     vip_method = 'aws_route_table'
+                    aws_api_timeout = 40
                     aws_vpc_id = '%s'
                     """
                                     .formatted(VPC)
