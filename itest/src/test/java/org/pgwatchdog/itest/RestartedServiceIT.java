@@ -86,6 +86,7 @@ class RestartedServiceIT {
     @Test
     void clientsNoticeNothing() throws IOException {
         int leader = leader().orElseThrow();
+        assertThat(journal(leader)).as("Java takes the cache of classes").doesNotContain("[aot]");
         LocalDateTime begun = LocalDateTime.now();
         List<Attempt> attempts;
         try (Socket session =

@@ -10,22 +10,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pgwatchdog.itest.net.Command;
 
 /// The one place that knows how our program is started.
 ///
 /// The property `pgwatchdog.launcher` names a program (an installed `pgwatchdog`); without it the
-/// daemon's classes on this test's class path are run with the JDK that runs the test.
+/// program that was built in the checkout is run with the JDK that runs the test.
 public final class DaemonLauncher {
 
-    static final String MAIN = "org.pgwatchdog.daemon.Main";
-    static final List<String> JVM_OPTIONS =
+    static final Path JDK = Path.of(System.getProperty("java.home"));
+    static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
+
+    private static final List<String> JVM_OPTIONS =
             List.of(
                     "-XX:+UseSerialGC",
                     "-Xmx96m",
                     "-XX:TieredStopAtLevel=1",
                     "--enable-native-access=ALL-UNNAMED");
 
-    private static final String RELEASED = "itest.released";
+    private static final String LAUNCHER = System.getProperty("pgwatchdog.launcher", "");
+    private static final String RELEASED = System.getProperty("itest.released", "");
 
     private DaemonLauncher() {}
 
@@ -35,43 +39,25 @@ public final class DaemonLauncher {
         if (isOfToday(node)) {
             return command(arguments);
         }
-        List<String> words = new ArrayList<>();
-        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        words.addAll(JVM_OPTIONS);
-        words.addAll(List.of("-jar", System.getProperty(RELEASED)));
+        List<String> words = java(JDK);
+        words.addAll(List.of("-jar", RELEASED));
         words.addAll(arguments);
         return words;
     }
 
     static boolean isOfToday(int node) {
-        return node != 1 || System.getProperty(RELEASED, "").isEmpty();
+        return node != 1 || RELEASED.isEmpty();
     }
 
     /// The words that run our program with the given arguments.
     static List<String> command(List<String> arguments) {
-        List<String> words = new ArrayList<>();
-        String launcher = System.getProperty("pgwatchdog.launcher", "");
-        if (launcher.isEmpty()) {
-            words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-            words.addAll(JVM_OPTIONS);
-            words.addAll(StartCache.options());
-            words.addAll(List.of("-cp", StartCache.CLASS_PATH, MAIN));
-        } else {
-            words.add(launcher);
-        }
-        words.addAll(arguments);
-        return words;
+        return Command.joined(words(JDK, CHECKOUT), arguments);
     }
 
     /// Writes a program that runs ours with the arguments it is given, and returns its path.
     static Path script(Path file) {
-        String words =
-                command(List.of()).stream()
-                        .map(word -> "'" + word + "'")
-                        .collect(Collectors.joining(" "));
         try {
-            Path notify = Path.of("..", "packaging", "notify.sh").toRealPath();
-            Files.writeString(file, scriptText(notify, words));
+            Files.writeString(file, script(JDK, CHECKOUT));
             return Files.setPosixFilePermissions(
                     file, PosixFilePermissions.fromString("rwxr-xr-x"));
         } catch (IOException e) {
@@ -79,27 +65,9 @@ public final class DaemonLauncher {
         }
     }
 
-    /// The text of such a program for a host that has the JDK and the built checkout at these paths.
+    /// The text of such a program for a host that has the JDK and the built checkout at these paths. It takes the short
+    /// way of `notify` as the launchers do.
     public static String script(Path jdk, Path checkout) {
-        String launcher = System.getProperty("pgwatchdog.launcher", "");
-        String options = String.join(" ", JVM_OPTIONS);
-        // What a whole build made, or else what `./pgwatchdog` builds.
-        String jar =
-                Stream.of("daemon/target", "daemon/target/program")
-                        .map(directory -> directory + "/pgwatchdog-program.jar")
-                        .filter(built -> Files.exists(Path.of("..", built)))
-                        .findFirst()
-                        .orElseThrow(() -> new IllegalStateException("the daemon is not packaged"));
-        return scriptText(
-                checkout.resolve("packaging/notify.sh"),
-                launcher.isEmpty()
-                        ? "%s %s -jar %s"
-                                .formatted(jdk.resolve("bin/java"), options, checkout.resolve(jar))
-                        : launcher);
-    }
-
-    /// It takes the short way of `notify` as the launchers do.
-    private static String scriptText(Path notify, String words) {
         return """
         #!/bin/sh
         set -eu
@@ -109,20 +77,47 @@ public final class DaemonLauncher {
         fi
         exec %s "$@"
         """
-                .formatted(notify, words);
+                .formatted(
+                        checkout.resolve("packaging/notify.sh"),
+                        words(jdk, checkout).stream()
+                                .map(word -> "'" + word + "'")
+                                .collect(Collectors.joining(" ")));
     }
 
     /// Why our program can't be started; empty if it can.
     public static Optional<String> obstacle() {
-        if (!System.getProperty("pgwatchdog.launcher", "").isEmpty()) {
-            return Optional.empty();
+        return LAUNCHER.isEmpty() && built().isEmpty()
+                ? Optional.of(
+                        "the program is not built, and there is no property pgwatchdog.launcher")
+                : Optional.empty();
+    }
+
+    /// The words that start Java as for a daemon, to be continued.
+    static List<String> java(Path jdk) {
+        List<String> words = new ArrayList<>(List.of(jdk.resolve("bin/java").toString()));
+        words.addAll(JVM_OPTIONS);
+        return words;
+    }
+
+    /// The program's jar, on a host that has the checkout at this path.
+    static String program(Path checkout) {
+        return checkout.resolve(built().orElseThrow()).toString();
+    }
+
+    private static List<String> words(Path jdk, Path checkout) {
+        if (!LAUNCHER.isEmpty()) {
+            return List.of(LAUNCHER);
         }
-        try {
-            Class.forName(MAIN, false, DaemonLauncher.class.getClassLoader());
-            return Optional.empty();
-        } catch (ClassNotFoundException e) {
-            return Optional.of(
-                    "no class " + MAIN + " on the class path and no property pgwatchdog.launcher");
-        }
+        List<String> words = java(jdk);
+        words.addAll(List.of(StartCache.option(checkout), "-jar", program(checkout)));
+        return words;
+    }
+
+    /// What a whole build made, or else what `./pgwatchdog` builds.
+    private static Optional<String> built() {
+        return Stream.of("daemon/target", "daemon/target/program")
+                .map(directory -> directory + "/pgwatchdog-program.jar")
+                .filter(jar -> Files.exists(CHECKOUT.resolve(jar)))
+                .findFirst();
     }
 }

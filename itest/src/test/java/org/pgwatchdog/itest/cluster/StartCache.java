@@ -1,77 +1,60 @@
 package org.pgwatchdog.itest.cluster;
 
-import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pgwatchdog.itest.net.Command;
 
-/// A cache of the daemon's loaded classes (JEP 514), which saves much of what each of hundreds of starts costs
-/// the machine. It is made once in the life of the test's process, by a daemon that leads a cluster of its
-/// own for a moment.
+/// A cache of the daemon's loaded classes (JEP 514), as the packages bring one. Without it a start takes longer than
+/// the other nodes wait for a leader that restarts, and hundreds of starts keep the machine busy.
 ///
-/// The JDK makes caches of jars only; where modules are on the class path as folders there is none, which
-/// is said. The daemons then start as ever, only slower.
+/// It is made once in the life of the test's process, by a daemon that leads a cluster of its own for a moment. It lies in
+/// the checkout, so that hosts with files of their own find it, and fits the program wherever they see that.
 final class StartCache {
-    /// The jars of the daemon if it is in one, else everything.
-    static final String CLASS_PATH;
-
+    private static final Path DIRECTORY = Path.of("itest", "target", "start-cache");
+    private static final Path CACHE = DIRECTORY.resolve("daemon.aot");
     private static final Duration TRAINING_LIMIT = Duration.ofSeconds(60);
     private static final Duration WRITING_LIMIT = Duration.ofSeconds(180);
-    private static final List<String> OPTIONS;
 
-    static {
-        String all = System.getProperty("java.class.path");
-        List<String> jars =
-                Arrays.stream(all.split(File.pathSeparator))
-                        .filter(entry -> entry.endsWith(".jar"))
-                        .toList();
-        boolean packaged =
-                jars.stream()
-                        .anyMatch(
-                                jar -> Path.of(jar).getFileName().toString().startsWith("daemon-"));
-        CLASS_PATH = packaged ? String.join(File.pathSeparator, jars) : all;
-        OPTIONS = packaged ? make() : none("the modules are no jars here");
-    }
+    private static boolean made;
 
     private StartCache() {}
 
-    /// What makes the JVM use the cache.
-    static List<String> options() {
-        return OPTIONS;
+    /// What makes the JVM use the cache, on a host that has the checkout at this path.
+    static synchronized String option(Path checkout) {
+        if (!made) {
+            make();
+            made = true;
+        }
+        return "-XX:AOTCache=" + checkout.resolve(CACHE);
     }
 
-    private static List<String> none(String why) {
-        System.err.println("itest: daemons start without a cache of classes: " + why);
-        return List.of();
-    }
-
-    private static List<String> make() {
+    private static void make() {
         try {
             Path directory = Files.createTempDirectory("pgwatchdog-start-cache");
-            Path cache = directory.resolve("daemon.aot");
-            // One that is only half written is worse than none: each daemon complains of it, and
-            // starts slowly.
-            boolean made = train(directory, cache) && Files.exists(cache);
-            directory.toFile().deleteOnExit();
-            try (Stream<Path> files = Files.list(directory)) {
-                files.forEach(file -> file.toFile().deleteOnExit());
+            Path cache = DaemonLauncher.CHECKOUT.resolve(CACHE);
+            Files.createDirectories(cache.getParent());
+            Files.deleteIfExists(cache);
+            if (!train(directory, cache) || !Files.exists(cache)) {
+                throw new AssertionError(
+                        "no cache of classes was made: "
+                                + Files.readString(directory.resolve("training.log")));
             }
-            return made
-                    ? List.of("-XX:AOTCache=" + cache)
-                    : none(Files.readString(directory.resolve("training.log")));
+            Files.setPosixFilePermissions(cache, PosixFilePermissions.fromString("rw-r--r--"));
+            Command.run(Command.PATIENCE, List.of("rm", "-r", directory.toString())).orThrow();
         } catch (IOException failed) {
-            return none(failed.toString());
+            throw new UncheckedIOException(failed);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            return none("interrupted");
+            throw new AssertionError(interrupted);
         }
     }
 
@@ -80,11 +63,9 @@ final class StartCache {
             throws IOException, InterruptedException {
         Path conf = Files.writeString(directory.resolve("training.conf"), configuration(directory));
         Path log = directory.resolve("training.log");
-        List<String> words = new ArrayList<>();
-        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        words.addAll(DaemonLauncher.JVM_OPTIONS);
+        List<String> words = DaemonLauncher.java(DaemonLauncher.JDK);
         words.add("-XX:AOTCacheOutput=" + cache);
-        words.addAll(List.of("-cp", CLASS_PATH, DaemonLauncher.MAIN));
+        words.addAll(List.of("-jar", DaemonLauncher.program(DaemonLauncher.CHECKOUT)));
         words.addAll(List.of("run", "-f", conf.toString(), "--node-id", "0"));
         Process daemon =
                 new ProcessBuilder(words)
