@@ -71,6 +71,8 @@
     <module.descriptor.phase>none</module.descriptor.phase>
     <!-- A bare name is looked up in the toolchain; Maven on JDK 25 itself has none (profile own-jdk). -->
     <jar.executable>jar</jar.executable>
+    <!-- Maven on JDK 25 compiles by itself, with a compiler that is warm from the modules before (.mvn/jvm.config). -->
+    <compiler.fork>true</compiler.fork>
     <spotless.version>3.11.0</spotless.version>
     <google-java-format.version>2.0.0</google-java-format.version>
 
@@ -85,7 +87,9 @@
     <!-- Tests of what changes seldom, which ./test night adds. -->
     <test.excluded>night</test.excluded>
     <skipTests>false</skipTests>
-    <test.argLine>@{argLine} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xmx1g -Dio.netty.leakDetection.level=paranoid -Duser.language=en -Duser.country=US</test.argLine>
+    <!-- The machines of tests live for seconds: optimising them costs more than it brings. A module that computes has 4. -->
+    <test.compilers>1</test.compilers>
+    <test.argLine>@{argLine} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:TieredStopAtLevel=${test.compilers} -XX:+UseSerialGC -Xmx1g -Dio.netty.leakDetection.level=paranoid -Duser.language=en -Duser.country=US</test.argLine>
   </properties>
 
   <dependencyManagement>
@@ -223,7 +227,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId><version>${compiler-plugin.version}</version>
         <configuration>
-          <fork>true</fork>
+          <fork>${compiler.fork}</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <annotationProcessorPaths>
@@ -391,6 +395,7 @@
       <activation><jdk>[25,26)</jdk></activation>
       <properties>
         <jar.executable>${java.home}/bin/jar</jar.executable>
+        <compiler.fork>false</compiler.fork>
       </properties>
     </profile>
     <profile>

@@ -14,8 +14,6 @@
   <properties>
     <!-- How often a failed test is tried again. -->
     <itest.repeats>1</itest.repeats>
-    <!-- It mostly waits: the processor is for the clusters. -->
-    <argLine>-XX:TieredStopAtLevel=1</argLine>
     <!-- Clusters that run side by side. They mostly wait, so more than cores is fine. -->
     <itest.parallel>4</itest.parallel>
     <itest.excluded>soak,night</itest.excluded>

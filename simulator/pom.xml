@@ -11,6 +11,10 @@
   <name>pgwatchdog: simulator</name>
   <description>Whole clusters of watchdog cores over the real codecs, in virtual time, from one seed.</description>
 
+  <properties>
+    <test.compilers>4</test.compilers>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>watchdog-core</artifactId></dependency>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>wire-protocol</artifactId></dependency>
