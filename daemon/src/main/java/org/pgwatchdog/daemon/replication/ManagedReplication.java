@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.access.ClientHold;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.bridge.engine.BridgeEvent;
 import org.pgwatchdog.bridge.engine.HookCall;
 import org.pgwatchdog.bridge.pool.HookAccess;
 import org.pgwatchdog.bridge.pool.PoolBridge;
@@ -24,6 +25,7 @@ public final class ManagedReplication implements AutoCloseable {
     private static final byte[] NOT_HERE = new byte[0];
 
     private final Node node;
+    private final PoolBridge bridge;
     private final NodeCluster cluster;
     private final Replication replication;
 
@@ -44,6 +46,7 @@ public final class ManagedReplication implements AutoCloseable {
             PoolBridge bridge,
             ClientHold clients) {
         this.node = node;
+        this.bridge = bridge;
         this.cluster = new NodeCluster(settings, node, bridge, clients);
         this.replication =
                 new Replication(
@@ -95,6 +98,9 @@ public final class ManagedReplication implements AutoCloseable {
             return new HookAccess.Ending(true, "no standby had to be promoted");
         }
         Reply reply = replication.failOver(call.oldPrimary(), call.newMain());
+        if (reply.succeeded()) {
+            bridge.offer(new BridgeEvent.Promoted(reply.report().backend()));
+        }
         return new HookAccess.Ending(
                 reply.succeeded(), reply.succeeded() ? reply.text() : reply.failure().toString());
     }

@@ -190,6 +190,7 @@ public final class BridgeEngine {
             case BridgeEvent.FurthestFound(var token, var id) ->
                     execution.commands().furthestFound(token, id);
             case BridgeEvent.StandbyStreams(var id) -> standbyStreams(id);
+            case BridgeEvent.Promoted(var id) -> execution.commands().promoted(id);
             case BridgeEvent.HookEnded(var token, var succeeded, var detail) -> {
                 execution.commands().ended(token, succeeded, detail);
                 follow.hookEnded(token, succeeded, detail);

@@ -110,6 +110,9 @@ public sealed interface BridgeEvent {
     /// A detached standby streams from the primary: `auto_failback` may attach it.
     record StandbyStreams(int backend) implements BridgeEvent {}
 
+    /// What runs in place of `failover_command` has seen this backend as the primary. Comes before its [HookEnded].
+    record Promoted(int backend) implements BridgeEvent {}
+
     /// The end of [BridgeAction.RunHook].
     record HookEnded(long token, boolean succeeded, String detail) implements BridgeEvent {}
 

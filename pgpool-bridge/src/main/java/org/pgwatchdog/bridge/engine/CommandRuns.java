@@ -117,6 +117,17 @@ final class CommandRuns {
                                 attach ? current.servingPrimary() : current.oldPrimary)));
     }
 
+    /// The command that runs has seen this backend as the primary, so nobody has to search for it.
+    void promoted(int backend) {
+        FailoverTask current = task;
+        if (current != null
+                && current.step == FailoverTask.Step.COMMAND
+                && state.backends().isUp(backend)
+                && !current.down.contains(backend)) {
+            current.promoted = backend;
+        }
+    }
+
     /// A command has ended.
     void ended(long token, boolean succeeded, String detail) {
         FailoverTask current = task;

@@ -237,6 +237,8 @@ final class Execution {
             finish(current, false);
         } else if (always >= 0) {
             found(current, always);
+        } else if (current.promoted >= 0) {
+            found(current, current.promoted);
         } else {
             current.step = FailoverTask.Step.SEARCHING;
             current.limit = state.now().plus(searchPatience(current));

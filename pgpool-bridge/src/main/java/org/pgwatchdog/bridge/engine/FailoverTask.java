@@ -45,6 +45,9 @@ final class FailoverTask {
     private final boolean primaryWasUp;
     int newMain;
 
+    /// The backend that the command has seen as the primary; -1 if it has not told.
+    int promoted = -1;
+
     /// Another node runs the commands.
     boolean quiet;
 

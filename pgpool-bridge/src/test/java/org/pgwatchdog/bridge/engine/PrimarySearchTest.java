@@ -26,6 +26,28 @@ final class PrimarySearchTest {
     }
 
     @Test
+    void backendThatTheCommandSawAsThePrimaryIsNotSearchedFor() {
+        run.leads("uuu", 0);
+        run.run(detach(0, 0));
+        run.send(new BridgeEvent.Promoted(2));
+        run.hookEnded(true);
+
+        assertThat(run.all(BridgeAction.Survey.class)).isEmpty();
+        assertThat(run.result()).contains(Backends.book("duu", 2));
+    }
+
+    @Test
+    void lostOrDetachedBackendIsNotThePrimaryThoughTheCommandSaysSo() {
+        run.leads("uud", 0);
+        run.run(detach(0, 0));
+        run.send(new BridgeEvent.Promoted(0));
+        run.send(new BridgeEvent.Promoted(2));
+        run.hookEnded(true);
+
+        assertThat(run.all(BridgeAction.Ended.class)).isEmpty();
+    }
+
+    @Test
     void searchThatExpiresEndsWithoutAPrimaryAndOneIsFoundLater() {
         run.leads("uuu", 0);
         run.run(detach(0, 0));
