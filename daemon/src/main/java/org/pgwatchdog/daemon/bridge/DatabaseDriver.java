@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
@@ -115,10 +116,15 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
             oldPoolChecks = Optional.of(checks);
             checks.start();
         }
-        // Asks all backends once to load JDBC, which would otherwise delay the first failover.
-        Thread.ofVirtual()
-                .name("jdbc-warm-up")
-                .start(() -> survey(targets.stream().map(BackendTarget::id).toList()));
+        Thread.ofVirtual().name("jdbc-warm-up").start(this::warmUp);
+    }
+
+    /// Asks all backends once to load JDBC and make its pools, which would otherwise delay the first failover.
+    private void warmUp() {
+        List<BackendRole> roles = survey(targets.stream().map(BackendTarget::id).toList());
+        targets.stream()
+                .filter(one -> roles.get(one.id()) != BackendRole.UNKNOWN)
+                .forEach(one -> answers(one.id()));
     }
 
     private void heard(ReplicationReport report, Consumer<BridgeEvent> listener) {
@@ -166,15 +172,20 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
 
     @Override
     public Answer probe(int backend) {
-        return ask(probe, backend);
+        return ask(probe::probe, backend);
     }
 
     @Override
     public Answer probeAgain(int backend) {
-        return ask(secondProbe, backend);
+        return ask(secondProbe::probe, backend);
     }
 
-    private Answer ask(BackendProbe by, int backend) {
+    @Override
+    public boolean answers(int backend) {
+        return ask(probe::knock, backend).alive();
+    }
+
+    private Answer ask(BiFunction<BackendTarget, Duration, ProbeOutcome> by, int backend) {
         Optional<BackendTarget> target =
                 targets.stream().filter(one -> one.id() == backend).findFirst();
         if (target.isEmpty()) {
@@ -182,7 +193,7 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
         }
         var time = new TimeLimit(PASSING_MAX);
         while (true) {
-            switch (by.probe(target.get(), LIMIT)) {
+            switch (by.apply(target.get(), LIMIT)) {
                 case ProbeOutcome.Answered _ -> {
                     return new Answer(true, "");
                 }

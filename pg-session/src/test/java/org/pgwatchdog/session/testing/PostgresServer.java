@@ -184,6 +184,11 @@ public final class PostgresServer implements AutoCloseable {
                         + ".log; exit 1");
     }
 
+    /// What it has logged so far.
+    public String log() throws Exception {
+        return machine.run("cat " + data() + ".log");
+    }
+
     /// Ends its first process as a crash would, with no chance to say anything.
     public void kill() throws Exception {
         machine.run("kill -9 $(head -n 1 " + data() + "/postmaster.pid)");

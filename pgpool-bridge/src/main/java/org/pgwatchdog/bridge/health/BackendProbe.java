@@ -2,6 +2,7 @@ package org.pgwatchdog.bridge.health;
 
 import java.time.Duration;
 import org.pgwatchdog.session.LoginTarget;
+import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.SessionException;
 
 /// Checks on demand whether a backend accepts a login, for `pcp_node_info` and in relay mode. Keeps no session between
@@ -15,11 +16,23 @@ public final class BackendProbe implements AutoCloseable {
     ///
     /// @param limit for everything together, 250 ms or more; `connect_timeout` may end it earlier
     public ProbeOutcome probe(BackendTarget target, Duration limit) {
+        return probe(target, target.login(), limit);
+    }
+
+    /// The same without a password, as `pg_isready` asks: a server that wants one has answered, and logs nothing. That saves
+    /// both sides the computing of SCRAM.
+    public ProbeOutcome knock(BackendTarget target, Duration limit) {
+        Login login =
+                new Login(target.login().user(), PoolPassword.NONE, target.login().database());
+        return probe(target, login, limit);
+    }
+
+    private ProbeOutcome probe(BackendTarget target, Login login, Duration limit) {
         LoginTarget.Limits limits = new LoginTarget.Limits(target.times().connectTimeout(), limit);
         try {
             return lines.ask(
                     target.id(),
-                    target.loginAs(target.login(), SESSION_NAME),
+                    target.loginAs(login, SESSION_NAME),
                     limits,
                     (session, budget) ->
                             new ProbeOutcome.Answered(Inquiry.role(session, budget.asTimeout())));

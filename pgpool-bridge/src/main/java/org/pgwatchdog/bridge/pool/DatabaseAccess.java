@@ -14,6 +14,11 @@ public interface DatabaseAccess {
         return probe(backend);
     }
 
+    /// Whether the backend's server answers at all, if only with a request for a password. No evidence of its health.
+    default boolean answers(int backend) {
+        return probe(backend).alive();
+    }
+
     /// Asks these backends for their roles, all at the same time. Index = backend id, UNKNOWN for the others.
     List<BackendRole> survey(List<Integer> backends);
 

@@ -201,7 +201,7 @@ public final class PoolBridge implements AutoCloseable {
                 yield new BridgeEvent.Probed(token, answer.alive(), answer.detail());
             }
             case BridgeAction.ProbeOther(var token, var backend) ->
-                    new BridgeEvent.OtherProbed(token, databases.probe(backend).alive());
+                    new BridgeEvent.OtherProbed(token, databases.answers(backend));
             case BridgeAction.ProbeAgain(var token, var backend) ->
                     new BridgeEvent.ProbedAgain(token, databases.probeAgain(backend).alive());
             case BridgeAction.Survey(var token, var backends) ->

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.pgwatchdog.bridge.engine.BackendRole;
+import org.pgwatchdog.session.FailureKind;
 import org.pgwatchdog.session.testing.PostgresServer;
 
 @Timeout(120)
@@ -51,6 +52,20 @@ class BackendProbeTest {
         assertThat(ask("hashed", "s3cret")).isEqualTo(PRIMARY);
         assertThat(ask("scrambled", "TEXTs3cret")).isEqualTo(PRIMARY);
         await().until(() -> server.sessions(BackendProbe.SESSION_NAME) == 0);
+    }
+
+    @Test
+    void knockIsAnsweredWithoutAPasswordAndLeavesNoLineInTheServersLog() throws Exception {
+        String before = server.log();
+        for (String user : List.of("scrambled", "hashed")) {
+            Login wrong = Targets.login(user, "wr0ng", "");
+            assertThat(probe.knock(Targets.target(server, wrong, TIMES), LIMIT))
+                    .isInstanceOfSatisfying(
+                            ProbeOutcome.Failed.class,
+                            failed -> assertThat(failed.kind()).isEqualTo(FailureKind.REFUSES));
+        }
+        assertThat(ask("trusting", "")).isEqualTo(PRIMARY);
+        assertThat(server.log().substring(before.length())).doesNotContain("FATAL", "LOG");
     }
 
     @Test
