@@ -80,10 +80,6 @@ final class LegacySimHost {
         return watchdog != null && !halted;
     }
 
-    boolean isFrozen() {
-        return frozen;
-    }
-
     /// Whether the kernel has the address now.
     boolean hasAddress() {
         return addressUp && cluster.now().isBefore(addressUntil);

@@ -1,8 +1,7 @@
 package org.pgwatchdog.daemon.bridge;
 
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.engine.HookCall;
@@ -81,6 +80,7 @@ final class FollowGuard implements HookAccess {
         return ending;
     }
 
+    /// An early "no" may have come before the server was a primary, or from no answer at all.
     private boolean isSynchronous(int primary) {
         Asked early = asked;
         asked = null;
@@ -102,35 +102,24 @@ final class FollowGuard implements HookAccess {
     }
 
     private Ending watch(HookCall call) {
-        FutureTask<Ending> command = new FutureTask<>(() -> hooks.run(call));
-        Thread runner = Thread.ofVirtual().name("hook-" + call.kind()).start(command);
-        FutureTask<Boolean> watch =
-                new FutureTask<>(() -> endsCommand(call.newMain(), command, runner));
-        Thread.ofVirtual().name("follow-guard").start(watch);
-        try {
-            Ending ending = command.get();
-            return !ending.succeeded() && watch.get()
-                    ? gone(
-                            call,
-                            "was ended",
-                            ". If the backend is stopped now, start it: it can take over")
-                    : ending;
-        } catch (InterruptedException _) {
-            runner.interrupt();
-            Thread.currentThread().interrupt();
-            return new Ending(
-                    false,
-                    "follow_primary_command for backend " + call.node() + " was interrupted");
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
-        }
+        Task<Ending> command = Task.start("hook-" + call.kind(), () -> hooks.run(call));
+        Task<Boolean> watch =
+                Task.start("follow-guard", () -> endsCommand(call.newMain(), command));
+        Ending ending = command.join();
+        return !ending.succeeded() && watch.join()
+                ? gone(
+                        call,
+                        "was ended",
+                        ". If the backend is stopped now, start it: it can take over")
+                : ending;
     }
 
     /// Ends the command if the primary is gone before the command has ended.
-    private boolean endsCommand(int primary, FutureTask<Ending> command, Thread runner) {
-        while (!command.isDone()) {
-            if (!primaries.staysUp(primary) && !command.isDone()) {
-                runner.interrupt();
+    private boolean endsCommand(int primary, Task<Ending> command) {
+        Future<Ending> result = command.result();
+        while (!result.isDone()) {
+            if (!primaries.staysUp(primary) && !result.isDone()) {
+                command.interrupt();
                 return true;
             }
         }

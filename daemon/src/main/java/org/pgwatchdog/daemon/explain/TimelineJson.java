@@ -1,5 +1,7 @@
 package org.pgwatchdog.daemon.explain;
 
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.time.Duration;
@@ -45,9 +47,9 @@ final class TimelineJson {
 
     private static JsonOut phases(Takeover measured) {
         return new JsonOut()
-                .put("detect", micros(measured.detect()))
-                .put("elect", micros(measured.elect()))
-                .putIfPresent("acquire", measured.acquire().map(TimelineJson::micros));
+                .put("detect", MICROSECONDS.convert(measured.detect()))
+                .put("elect", MICROSECONDS.convert(measured.elect()))
+                .putIfPresent("acquire", measured.acquire().map(MICROSECONDS::convert));
     }
 
     private static List<JsonOut> nodes(MergedTimeline timeline, CollectedHistories histories) {
@@ -62,8 +64,8 @@ final class TimelineJson {
     private static JsonOut witness(MergedTimeline timeline, PeerHistory witness) {
         JsonOut node =
                 node(witness.id(), witness.name())
-                        .put("clockAheadUs", micros(witness.ahead()))
-                        .put("clockUnsureUs", micros(witness.unsure()));
+                        .put("clockAheadUs", MICROSECONDS.convert(witness.ahead()))
+                        .put("clockUnsureUs", MICROSECONDS.convert(witness.unsure()));
         for (ClusterTakeover.View view : timeline.takeover().views()) {
             if (view.node() == witness.id()) {
                 Takeover seen = view.takeover();
@@ -83,17 +85,13 @@ final class TimelineJson {
 
     private static JsonOut line(MergedTimeline.Line line) {
         return new JsonOut()
-                .put("sinceUs", micros(line.since()))
+                .put("sinceUs", MICROSECONDS.convert(line.since()))
                 .put("phase", line.phase().label())
                 .put("node", line.node())
                 .put("fact", line.fact().toJson());
     }
 
     private static long since(MergedTimeline timeline, Instant moment) {
-        return micros(Duration.between(timeline.began(), moment));
-    }
-
-    private static long micros(Duration duration) {
-        return duration.toNanos() / 1_000;
+        return MICROSECONDS.convert(Duration.between(timeline.began(), moment));
     }
 }

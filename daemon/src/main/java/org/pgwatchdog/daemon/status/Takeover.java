@@ -1,5 +1,7 @@
 package org.pgwatchdog.daemon.status;
 
+import static java.util.concurrent.TimeUnit.MICROSECONDS;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
@@ -28,7 +30,6 @@ public record Takeover(
         Duration detect,
         Duration elect,
         Optional<Duration> acquire) {
-    private static final long NANOS_PER_MICRO = 1_000;
 
     /// Maximum duration of a takeover's phase; longer ones are rejected. A cluster may be without a leader for a long
     /// time.
@@ -72,9 +73,9 @@ public record Takeover(
                 .putIfPresent("from", from)
                 .put("to", to)
                 .put("term", term)
-                .put("detectUs", micros(detect))
-                .put("electUs", micros(elect))
-                .putIfPresent("acquireUs", acquire.map(Takeover::micros));
+                .put("detectUs", MICROSECONDS.convert(detect))
+                .put("electUs", MICROSECONDS.convert(elect))
+                .putIfPresent("acquireUs", acquire.map(MICROSECONDS::convert));
     }
 
     /// @throws IllegalArgumentException if `json` is not a takeover
@@ -96,10 +97,6 @@ public record Takeover(
             throw new IllegalArgumentException("no phase lasts " + time);
         }
         return time;
-    }
-
-    private static long micros(Duration duration) {
-        return duration.toNanos() / NANOS_PER_MICRO;
     }
 
     private static String seconds(Duration duration) {
