@@ -1,15 +1,11 @@
 package org.pgwatchdog.database;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// Finds what the packages of PostgreSQL have put on this host for a data directory.
 final class Installation {
@@ -18,8 +14,6 @@ final class Installation {
             List.of(
                     "/usr/lib/postgresql/%d/bin",
                     "/usr/pgsql-%d/bin", "/usr/local/pgsql/bin", "/usr/bin");
-
-    private static final Path DEBIAN = Path.of("/etc/postgresql");
 
     private Installation() {}
 
@@ -60,32 +54,13 @@ final class Installation {
         }
     }
 
-    /// The directory `/etc/postgresql/VERSION/NAME` of the Debian cluster that this is. Empty if there is none, or if the
-    /// server was last started with another configuration.
-    static Optional<Path> debianCluster(DataDirectory data) throws IOException {
-        if (!Files.isDirectory(DEBIAN)) {
-            return Optional.empty();
-        }
+    /// The Debian cluster that this is. Empty if there is none, or if the server was last started with another configuration.
+    static Optional<DebianCluster> debianCluster(DataDirectory data) throws IOException {
         Optional<String> options = lastOptions(data);
-        Pattern line =
-                Pattern.compile(
-                        "^\\s*data_directory\\s*=?\\s*'"
-                                + Pattern.quote(data.path().toString())
-                                + "/?'",
-                        Pattern.MULTILINE);
-        List<Path> files;
-        try (Stream<Path> found =
-                Files.find(DEBIAN, 3, (file, _) -> file.endsWith("postgresql.conf"))) {
-            files = found.filter(Files::isReadable).toList();
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
-        for (Path file : files) {
-            if (options.map(text -> text.contains(file.toString())).orElse(true)
-                    && line.matcher(Files.readString(file, StandardCharsets.ISO_8859_1)).find()) {
-                return Optional.ofNullable(file.getParent());
-            }
-        }
-        return Optional.empty();
+        return DebianCluster.withData(Path.of("/"), data.path()).stream()
+                .filter(one ->
+                        options.map(text -> text.contains(one.configuration().toString()))
+                                .orElse(true))
+                .findFirst();
     }
 }

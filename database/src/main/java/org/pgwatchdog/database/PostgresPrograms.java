@@ -61,7 +61,7 @@ final class PostgresPrograms {
             if (byUnit.isPresent()) {
                 return byUnit.get();
             }
-            Optional<Path> cluster = Installation.debianCluster(data);
+            Optional<DebianCluster> cluster = Installation.debianCluster(data);
             if (cluster.isPresent() && Files.isExecutable(DEBIAN_CONTROL)) {
                 return startAsDebian(cluster.get(), limit);
             }
@@ -73,13 +73,12 @@ final class PostgresPrograms {
         }
     }
 
-    private CommandOutcome startAsDebian(Path cluster, Duration limit) throws IOException {
-        int names = cluster.getNameCount();
+    private CommandOutcome startAsDebian(DebianCluster cluster, Duration limit) throws IOException {
         List<String> words =
                 List.of(
                         "--skip-systemctl-redirect",
-                        cluster.getName(names - 2).toString(),
-                        cluster.getName(names - 1).toString(),
+                        cluster.version(),
+                        cluster.name(),
                         "start",
                         "--",
                         "-t",

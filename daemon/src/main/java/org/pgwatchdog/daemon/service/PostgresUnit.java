@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pgwatchdog.database.DebianCluster;
 
 /// Finds the systemd unit that starts the PostgreSQL server of a data directory.
 public final class PostgresUnit {
@@ -47,24 +48,19 @@ public final class PostgresUnit {
                 .map(found -> found.group(1));
     }
 
-    /// Debian's packages start each server by `postgresql@VERSION-NAME`, whose configuration names the data directory.
     private Optional<String> ofDebian() {
-        for (Path version : list("etc/postgresql", "*")) {
-            for (Path server : list("etc/postgresql/" + version.getFileName(), "*")) {
-                String name = version.getFileName() + "/" + server.getFileName();
-                if (names("etc/postgresql/" + name + "/postgresql.conf", "data_directory")) {
-                    return Optional.of("postgresql@" + name.replace('/', '-') + ".service");
-                }
-            }
+        try {
+            return DebianCluster.withData(root, data).stream().findFirst().map(DebianCluster::unit);
+        } catch (IOException _) {
+            return Optional.empty();
         }
-        return Optional.empty();
     }
 
     /// Those for RHEL have a unit for each version, with the data directory in its environment.
     private Optional<String> ofRedHat() {
         for (String directory : DIRECTORIES) {
             for (Path unit : list(directory, "postgresql*.service")) {
-                if (names(directory + "/" + unit.getFileName(), "PGDATA")) {
+                if (namesData(directory + "/" + unit.getFileName())) {
                     return Optional.of(unit.getFileName().toString());
                 }
             }
@@ -72,12 +68,10 @@ public final class PostgresUnit {
         return Optional.empty();
     }
 
-    private boolean names(String file, String key) {
+    private boolean namesData(String file) {
         Pattern line =
                 Pattern.compile(
-                        "^[^#]*\\b"
-                                + key
-                                + "\\s*=\\s*'?"
+                        "^[^#]*\\bPGDATA\\s*=\\s*'?"
                                 + Pattern.quote(data.toString())
                                 + "/?['\"\\s]*(#.*)?$",
                         Pattern.MULTILINE);
