@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -18,17 +19,35 @@ final class Limited {
 
     /// Does something with files in a thread of its own, which stays behind if the disk does not answer.
     static <T> T files(Duration limit, Callable<T> work) throws IOException {
+        Future<T> task = begin(work);
+        if (!ends(task, limit)) {
+            throw new IOException(
+                    Thread.currentThread().isInterrupted()
+                            ? "interrupted"
+                            : "the disk did not answer within " + limit.toSeconds() + " s");
+        }
+        return task.resultNow();
+    }
+
+    /// Begins such work.
+    static <T> Future<T> begin(Callable<T> work) {
         FutureTask<T> task = new FutureTask<>(work);
-        Thread thread = new Thread(task, "data-directory");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().daemon().name("data-directory").start(task);
+        return task;
+    }
+
+    /// Waits for such work.
+    ///
+    /// @return false if it is late, or this thread is interrupted
+    static boolean ends(Future<?> task, Duration limit) throws IOException {
         try {
-            return task.get(limit.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException e) {
-            throw new IOException("the disk did not answer within " + limit.toSeconds() + " s", e);
-        } catch (InterruptedException e) {
+            task.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException _) {
+            return false;
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted", e);
+            return false;
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException cause
                     ? cause

@@ -6,10 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.CommandOutcome;
@@ -34,7 +31,7 @@ public final class LocalServer {
     private final ServerLog log;
     private @Nullable Reading reading;
 
-    private record Reading(FutureTask<Condition> task, long begun) {}
+    private record Reading(Future<Condition> task, long begun) {}
 
     /// What the files and processes of a server say.
     ///
@@ -73,32 +70,31 @@ public final class LocalServer {
     /// @throws IOException if the files cannot be read, or if the disk has not answered for a long time
     public Optional<Condition> condition() throws IOException {
         Reading now = reading();
-        try {
-            return Optional.of(now.task().get(DISK_SLOW.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (TimeoutException e) {
-            if (System.nanoTime() - now.begun() > DISK_MAX.toNanos()) {
-                throw new IOException(
-                        "the disk has not answered for more than " + DISK_MAX.toSeconds() + " s",
-                        e);
-            }
-            return Optional.empty();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return Optional.empty();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof IOException cause
-                    ? cause
-                    : new IOException(String.valueOf(e.getCause()), e);
+        if (Limited.ends(now.task(), DISK_SLOW)) {
+            return Optional.of(now.task().resultNow());
         }
+        if (System.nanoTime() - now.begun() > DISK_MAX.toNanos()) {
+            throw new IOException(
+                    "the disk has not answered for more than " + DISK_MAX.toSeconds() + " s");
+        }
+        return Optional.empty();
     }
 
     /// A disk that hangs keeps one thread, not one for each look.
     private synchronized Reading reading() {
         if (reading == null || reading.task().isDone()) {
-            reading = new Reading(new FutureTask<>(this::read), System.nanoTime());
-            Thread.ofPlatform().daemon().name("data-directory").start(reading.task());
+            reading = new Reading(Limited.begin(this::read), System.nanoTime());
         }
         return reading;
+    }
+
+    /// Whether a process of it runs; false if that cannot be found out.
+    public boolean runs() {
+        try {
+            return data.role() != DataDirectory.Role.STOPPED;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     /// Whether a rewind has begun and not ended.
@@ -127,7 +123,13 @@ public final class LocalServer {
                 isHalfRewound(),
                 Files.exists(copyOrder)
                         && Files.readString(copyOrder).strip().equals(control.systemId()),
-                Files.getFileStore(data.path().resolve("pg_wal")).getUsableSpace());
+                freeBytes(data.path().resolve("pg_wal")));
+    }
+
+    /// The quick way says zero for an error, too. The other one reads all mounts of the host.
+    private static long freeBytes(Path directory) throws IOException {
+        long bytes = directory.toFile().getUsableSpace();
+        return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
     }
 
     /// Leaves the order to replace this very database by a copy of the primary, and has it start as a standby until then.
