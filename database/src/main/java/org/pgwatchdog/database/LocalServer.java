@@ -252,7 +252,7 @@ public final class LocalServer {
         new Rewind(data, unfinished).rehearse(source);
     }
 
-    /// Takes from the stopped server what the primary never got. If this fails, it has to be copied anew.
+    /// Takes from the stopped server what the primary never got. If this fails and it [#isHalfRewound], it has to be copied anew.
     ///
     /// @param source the primary, with a database to log in to
     public void rewind(Upstream source, Upstream upstream) throws IOException {

@@ -124,10 +124,21 @@ final class PostgresPrograms {
     /// @throws IOException with its complaint, if it fails
     String run(String name, List<String> arguments, String password, Duration limit)
             throws IOException {
+        return printed(name, attempt(name, arguments, password, limit));
+    }
+
+    /// The same, however it ends.
+    CommandOutcome attempt(String name, List<String> arguments, String password, Duration limit)
+            throws IOException {
         CommandLine command = command(binaries.resolve(name), arguments);
-        CommandOutcome outcome =
-                runner.runQuietly(
-                        password.isEmpty() ? command : command.with("PGPASSWORD", password), limit);
+        return runner.runQuietly(
+                password.isEmpty() ? command : command.with("PGPASSWORD", password), limit);
+    }
+
+    /// What a program has printed.
+    ///
+    /// @throws IOException with its complaint, if it has failed
+    static String printed(String name, CommandOutcome outcome) throws IOException {
         if (!outcome.succeeded()) {
             throw new IOException(name + " failed: " + complaint(outcome));
         }

@@ -176,8 +176,8 @@ final class Repairs {
         try {
             database.server().rehearseRewind(source);
         } catch (IOException e) {
-            // It is not refused for good if the primary has failed meanwhile.
-            throw isStillPrimary(basis)
+            // It is not refused for good if the primary has failed, or somebody has started it.
+            throw isStillPrimary(basis) && !database.server().runs()
                     ? new StepFailure(
                             Trouble.needsCopy(
                                     Trouble.Code.REWIND_REFUSED,
@@ -192,7 +192,9 @@ final class Repairs {
         try {
             database.server().rewind(source, upstream);
         } catch (IOException e) {
-            tell(true, "is unusable: " + e.getMessage());
+            if (database.server().isHalfRewound()) {
+                tell(true, "is unusable: " + e.getMessage());
+            }
             throw StepFailure.of(String.valueOf(e.getMessage()));
         }
     }

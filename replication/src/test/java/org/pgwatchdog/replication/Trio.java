@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -161,6 +162,12 @@ final class Trio implements AutoCloseable {
 
     LocalServer server(int id) {
         return new LocalServer(id, data(id), home);
+    }
+
+    /// The way to a server by its socket.
+    Upstream asOwner(int id) {
+        return new Upstream(
+                "host=%s port=%d dbname=postgres".formatted(home, ports.get(id)), "", "");
     }
 
     Path data(int id) {

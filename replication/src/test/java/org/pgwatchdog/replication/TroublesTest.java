@@ -1,11 +1,14 @@
 package org.pgwatchdog.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 
@@ -41,6 +44,32 @@ class TroublesTest {
             trio.awaitFollowing(0);
             assertThat(trio.rows(0)).isEmpty();
             assertThat(trio.sh("cat d0.replaced-*/PG_VERSION")).isNotEmpty();
+        }
+    }
+
+    /// As when its host boots, or an operator starts it, between our stop and `pg_rewind`.
+    @Test
+    void rewindThatMeetsARunningServerLeavesItWholeAndIsRepeated() throws Exception {
+        try (Trio trio = new Trio().form()) {
+            trio.paused = true;
+            trio.cutOff(1);
+            trio.cutOff(2);
+            trio.sql(0, "INSERT INTO written VALUES (1)");
+            trio.stop(0, "immediate");
+            trio.failOver(1);
+            LocalServer old = trio.server(0);
+            old.start(false);
+            Upstream source = trio.asOwner(1);
+
+            assertThatIOException()
+                    .isThrownBy(() -> old.rewind(source, source))
+                    .withMessageContaining("pg_rewind failed");
+
+            assertThat(old.isHalfRewound()).isFalse();
+            trio.paused = false;
+            trio.awaitFollowing(0);
+            assertThat(trio.rows(0)).isEmpty();
+            assertThat(trio.events).anyMatch(event -> event.contains("backend 0 is rewound"));
         }
     }
 
