@@ -28,23 +28,16 @@ build_program() {
 }
 
 run_maven() (
-    # Compilers that optimize little: a build this short is over before the others would pay off.
-    options="-XX:TieredStopAtLevel=1"
-    # Room for what the compiler keeps, so that it is not collected and copied again and again; unless the user has chosen.
-    case ${MAVEN_OPTS:-} in
-        *-Xm* | *GC* | *RAM*) ;;
-        *) options="$options -XX:+UseSerialGC -Xms512m -Xmn384m -XX:MetaspaceSize=256m" ;;
-    esac
-    options="$options ${MAVEN_OPTS:-}"
+    short_maven
     # Maven's directory is in the home that the user database names, whatever HOME says. Some users have none.
     own=$(getent passwd "$(id -u)" 2>/dev/null | cut -d: -f6) || own=''
     if [ -z "$own" ] || ! { [ -w "$own/.m2" ] || { [ ! -e "$own/.m2" ] && [ -w "$own" ]; }; }; then
         set -- "-Dmaven.repo.local=$home/target/maven-repository"
-        case $options in
+        case $MAVEN_OPTS in
             *maven.repo.local*) shift ;;
         esac
     fi
-    cd "$home" && MAVEN_OPTS="$options" JAVA_HOME="$jdk" PATH="$jdk/bin:$PATH" \
+    cd "$home" && JAVA_HOME="$jdk" PATH="$jdk/bin:$PATH" \
         mvn -B -Dstyle.color=never -T 2 -Pprogram -pl tools -am "$@" package
 )
 

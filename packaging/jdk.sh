@@ -48,3 +48,18 @@ maven_advice() {
         echo "sudo apt-get install maven"
     fi
 }
+
+# Runs a Java program that is over before the optimising compiler would pay off.
+short_java() {
+    "$jdk/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC "$@"
+}
+
+# Sets MAVEN_OPTS likewise. The caller's own options come last, and win.
+short_maven() {
+    case ${MAVEN_OPTS:-} in
+        *-Xm* | *GC* | *RAM*) room='' ;;
+        # For what the compiler keeps, so that it is not collected and copied again and again.
+        *) room='-XX:+UseSerialGC -Xms512m -Xmn384m -XX:MetaspaceSize=256m' ;;
+    esac
+    export MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m $room ${MAVEN_OPTS:-}"
+}
