@@ -15,7 +15,7 @@
     <!-- How often a failed test is tried again. -->
     <itest.repeats>1</itest.repeats>
     <!-- Clusters that run side by side. They mostly wait, so more than cores is fine. -->
-    <itest.parallel>4</itest.parallel>
+    <itest.parallel>5</itest.parallel>
     <itest.excluded>soak,night</itest.excluded>
     <itest.included></itest.included>
   </properties>

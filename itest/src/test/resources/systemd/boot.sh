@@ -2,9 +2,9 @@
 # Process 1 of new namespaces (pid, mount, ipc, uts, cgroup) on its way to being systemd. Its root is
 # LOWER, this machine's or another system's, with a layer in memory on top, so that nothing it writes gets out, and all of
 # it is gone with the last process.
-#   boot.sh NAME CHECKOUT JDK LOWER
+#   boot.sh NAME CHECKOUT LOWER
 set -eu
-name=$1 checkout=$2 jdk=$3 lower=$4
+name=$1 checkout=$2 lower=$3
 
 mount --make-rprivate /
 layer=/mnt
@@ -37,9 +37,8 @@ for stream in 0:stdin 1:stdout 2:stderr; do
 done
 
 # What the tests bring, wherever this machine keeps it.
-mkdir "$root/checkout" "$root/jdk"
+mkdir "$root/checkout"
 mount --bind "$checkout" "$root/checkout"
-mount --bind "$jdk" "$root/jdk"
 
 # A host without services of its own: of systemd's only the journal and the temporary files.
 rm -rf "$root"/etc/systemd/system/* "$root"/var/log/journal
@@ -52,6 +51,8 @@ done
 rm -f "$root/lib/systemd/system/systemd-journald-audit.socket"
 # Images of containers have it, so that packages start and stop no service.
 rm -f "$root/usr/sbin/policy-rc.d"
+# The index of manual pages would be made anew at each installation.
+rm -f "$root/var/lib/man-db/auto-update"
 : >"$root/etc/fstab"
 rm -f "$root/etc/machine-id"
 tr -d - </proc/sys/kernel/random/uuid >"$root/etc/machine-id"

@@ -24,6 +24,7 @@ import org.pgwatchdog.itest.net.Layout;
 
 /// The examples of Pgpool-II's documentation for AWS, with their lines as they stand: natives and ours share them in
 /// one cluster and take over from each other.
+@Tag("night")
 @RequiresHosts
 class AwsExampleIT extends OwnClusterScenario {
 
@@ -81,7 +82,7 @@ class AwsExampleIT extends OwnClusterScenario {
     }
 
     /// Here the address is on no host: AWS translates it.
-    @Tag("night")
+
     @Test
     void nativesAndOursMoveTheElasticIpWithTheSameLines() throws IOException {
         label = "aws-example-elastic-ip";

@@ -3,6 +3,7 @@ package org.pgwatchdog.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.aws.AwsIds;
 import org.pgwatchdog.itest.aws.StandInVpc;
@@ -16,6 +17,7 @@ import org.pgwatchdog.itest.net.Layout;
 
 /// What the scripts of other cluster software do with an address that route tables lead to, by our single
 /// commands (`docs/aws-commands.md`): start it on a host, look at it, stop it, start it on the next. No daemon runs.
+@Tag("night")
 @RequiresHosts
 class AwsStepsIT extends OwnClusterScenario {
 

@@ -46,6 +46,11 @@ record DatabaseVariant(Mix mix, BridgeMode mode, NodeKind leader) {
                                 variant.mix.has(NodeKind.JAVA) ? variant.ledByOurs() : variant);
     }
 
+    /// By day the first of [#byLeader], for scenarios in which the leader does the same whatever the mix and mode.
+    static Stream<DatabaseVariant> firstByDay() {
+        return TestEnvironment.isNight() ? byLeader() : byLeader().limit(1);
+    }
+
     /// The variants of this run without natives; by night all.
     static Stream<DatabaseVariant> withoutNatives() {
         return ofThisRun()
@@ -81,9 +86,10 @@ record DatabaseVariant(Mix mix, BridgeMode mode, NodeKind leader) {
         return ClusterPlan.of(mix.name(), mix.kinds(), mix.kinds().getLast()).withTrio(mode);
     }
 
-    /// Nodes of ours alone, in both modes.
+    /// Nodes of ours alone: in relay mode, which they have in no other scenario by day; by night in both modes.
     static Stream<DatabaseVariant> ofOursAlone() {
-        return Stream.of(parse("JJJ-managed"), parse("JJJ-relay"));
+        return Stream.of(parse("JJJ-relay"), parse("JJJ-managed"))
+                .limit(TestEnvironment.isNight() ? 2 : 1);
     }
 
     /// A variant by its name, led by its first kind.

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.cluster.ClusterNode;
 import org.pgwatchdog.itest.cluster.ClusterPlan;
@@ -46,6 +47,7 @@ class HandOverIT extends OwnClusterScenario {
         movesUnnoticed(ClusterPlan.of(Mix.JJJ, NodeKind.JAVA).withLeasedVip().named(label));
     }
 
+    @Tag("night")
     @Test
     void norIfCommandsRaiseIt() {
         label = "hand-over-by-commands";

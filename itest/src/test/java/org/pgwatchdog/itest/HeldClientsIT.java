@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.pgwatchdog.itest.cluster.ClusterNode;
 import org.pgwatchdog.itest.cluster.ClusterPlan;
 import org.pgwatchdog.itest.cluster.ClusterSlot;
@@ -46,8 +47,12 @@ class HeldClientsIT implements ClusterScenario {
         slot.close();
     }
 
+    static IntStream protocols() {
+        return TestEnvironment.isNight() ? IntStream.of(3, 4) : IntStream.of(4);
+    }
+
     @ParameterizedTest(name = "watchdog_protocol = {0}")
-    @ValueSource(ints = {3, 4})
+    @MethodSource("protocols")
     void theOtherPoolsHaveNoClientsBetweenBeginAndEnd(int protocol) {
         label = "held-clients-" + protocol;
         RunningCluster cluster = slot.healthy(plan(protocol), NodeKind.JAVA);

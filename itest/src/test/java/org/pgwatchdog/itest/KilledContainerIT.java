@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.util.List;
@@ -76,7 +75,7 @@ class KilledContainerIT {
                                     "--fork",
                                     "--mount-proc",
                                     "--kill-child",
-                                    program().toString(),
+                                    DaemonLauncher.program(DaemonLauncher.CHECKOUT).toString(),
                                     "run",
                                     "-f",
                                     conf.toString()));
@@ -91,13 +90,6 @@ class KilledContainerIT {
 
             Await.until("its end", KERNEL, () -> said(events.first(false, killed).isEmpty(), log));
         }
-    }
-
-    private Path program() throws IOException {
-        Path jdk = Path.of(System.getProperty("java.home"));
-        Path program = directory.resolve("pgwatchdog");
-        Files.writeString(program, DaemonLauncher.script(jdk, Path.of("..").toRealPath()));
-        return Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     /// Process 1 of the container, as this machine sees it.

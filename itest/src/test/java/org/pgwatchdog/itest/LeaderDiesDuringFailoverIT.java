@@ -17,7 +17,7 @@ import org.pgwatchdog.itest.net.Await;
 @Order(Turn.LAST)
 @RequiresHosts
 @ParameterizedClass(name = "{0}")
-@MethodSource("org.pgwatchdog.itest.DatabaseVariant#byLeader")
+@MethodSource("org.pgwatchdog.itest.DatabaseVariant#firstByDay")
 class LeaderDiesDuringFailoverIT extends DatabaseScenario {
 
     @Scenario

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Order(Turn.THIRD_DATABASES)
 @RequiresHosts
 @ParameterizedClass(name = "{0}")
-@MethodSource("org.pgwatchdog.itest.DatabaseVariant#byLeader")
+@MethodSource("org.pgwatchdog.itest.DatabaseVariant#firstByDay")
 class OnlineRecoveryIT extends DatabaseScenario {
 
     @Scenario

@@ -32,7 +32,7 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 /// refused and removed, each step on what the one before left. The pools are Debian's, or go from one release to
 /// another meanwhile ([NativeRelease]), as `docs/upgrade.md` tells; the host with the RPM package has its pgpool.conf and
 /// its unit where RHEL has them.
-@Order(Turn.EARLY)
+@Order(Turn.FIRST)
 @RequiresSystemd
 @ResourceLock(PackageIT.BUILD_LOCK)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

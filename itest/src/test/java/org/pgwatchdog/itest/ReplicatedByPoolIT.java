@@ -3,9 +3,7 @@ package org.pgwatchdog.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,12 +29,8 @@ class ReplicatedByPoolIT {
     @ValueSource(strings = {"native_replication", "snapshot_isolation"})
     void databaseThatHasMissedWritesStaysAway(String mode, @TempDir Path directory)
             throws IOException {
-        Path program = directory.resolve("pgwatchdog");
-        Path checkout = Path.of("..").toRealPath();
-        Files.writeString(
-                program, DaemonLauncher.script(Path.of(System.getProperty("java.home")), checkout));
-        Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
-
+        Path checkout = DaemonLauncher.CHECKOUT;
+        Path program = DaemonLauncher.program(checkout);
         List<String> words = new ArrayList<>(APART);
         words.addAll(
                 List.of(

@@ -10,9 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.pgwatchdog.itest.net.AddressEvents;
 import org.pgwatchdog.itest.net.Await;
@@ -31,6 +36,8 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 /// It runs alone: beside other clusters a start takes longer than the others wait for the leader.
 @Isolated
 @RequiresSystemd
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RestartedServiceIT {
     private static final int NODES = 3;
     private static final int RESTARTS = 5;
@@ -56,7 +63,7 @@ class RestartedServiceIT {
     private final List<EchoPort> pools = new ArrayList<>();
     private TestHosts hosts;
 
-    @BeforeEach
+    @BeforeAll
     void startCluster() {
         hosts = TestHosts.create(Layout.SWITCH, NODES, 1);
         for (int id = 0; id < NODES; id++) {
@@ -67,13 +74,24 @@ class RestartedServiceIT {
             ShippedUnit.install(machine);
             ShippedUnit.configure(machine, hosts.hosts(), id, OWN.formatted(hosts.vip(), 9 - id));
         }
-        machines.forEach(machine ->
-                machine.run("systemctl", "start", "--no-block", ShippedUnit.NAME).orThrow());
-        Await.until("a leader", START, () -> complaint(leader().isPresent(), 0));
-        Await.during("the cluster settles", Duration.ofSeconds(5), Optional::empty);
     }
 
-    @AfterEach
+    /// Starts what does not run.
+    @BeforeEach
+    void startServices() {
+        machines.forEach(machine ->
+                machine.run("systemctl", "start", "--no-block", ShippedUnit.NAME).orThrow());
+        for (SystemdHost machine : machines) {
+            Await.untilTrue(
+                    machine + " runs",
+                    START,
+                    () -> machine.property(ShippedUnit.NAME, "ActiveState").equals("active"));
+        }
+        Await.until("a leader", START, () -> complaint(leader().isPresent(), 0));
+        Await.during("the cluster settles", Duration.ofSeconds(4), Optional::empty);
+    }
+
+    @AfterAll
     void close() {
         events.forEach(AddressEvents::close);
         pools.forEach(EchoPort::close);
@@ -84,6 +102,7 @@ class RestartedServiceIT {
     }
 
     @Test
+    @Order(1)
     void clientsNoticeNothing() throws IOException {
         int leader = leader().orElseThrow();
         assertThat(journal(leader)).as("Java takes the cache of classes").doesNotContain("[aot]");
@@ -116,6 +135,7 @@ class RestartedServiceIT {
     }
 
     @Test
+    @Order(3)
     void whoDoesNotComeBackLosesTheAddressInTime() {
         int leader = leader().orElseThrow();
         machines.get(leader).write("/etc/pgpool2/pgwatchdog.conf", "vip_method = 'nonsense'\n");
@@ -137,6 +157,7 @@ class RestartedServiceIT {
     }
 
     @Test
+    @Order(2)
     void aStopStillHandsOver() {
         int leader = leader().orElseThrow();
         machines.get(leader).run("systemctl", "stop", ShippedUnit.NAME).orThrow();

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.cluster.ClusterNode;
 import org.pgwatchdog.itest.cluster.ClusterPlan;
@@ -43,6 +44,7 @@ class SuccessionIT extends OwnClusterScenario {
         takesOverFromSecondWithoutNetwork(cluster.node(0));
     }
 
+    @Tag("night")
     @Test
     void theEarliestStartTakesOverInTheOlderProtocol() {
         label = "succession-by-start";

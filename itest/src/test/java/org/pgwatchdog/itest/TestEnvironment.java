@@ -6,9 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.pgwatchdog.itest.cluster.DaemonLauncher;
-import org.pgwatchdog.itest.cluster.Mix;
-import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.net.Command;
 
 /// What this machine offers, and what it lacks for clusters on namespaces.
@@ -59,9 +56,7 @@ final class TestEnvironment {
         if (obstacles.isEmpty()) {
             namespaceProblem().ifPresent(obstacles::add);
         }
-        if (Mix.ofThisRun().stream().anyMatch(mix -> mix.has(NodeKind.JAVA))) {
-            DaemonLauncher.obstacle().ifPresent(obstacles::add);
-        }
+
         return List.copyOf(obstacles);
     }
 

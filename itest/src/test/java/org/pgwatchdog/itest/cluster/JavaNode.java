@@ -151,7 +151,7 @@ public final class JavaNode implements ClusterNode {
         if (mode == BridgeMode.NONE) {
             return text;
         }
-        Path launcher = DaemonLauncher.script(directory.resolve("pgwatchdog"));
+        Path launcher = DaemonLauncher.program(DaemonLauncher.CHECKOUT);
         return text.setAll(plan.settings())
                 .setAll(plan.nodes().get(id).settings())
                 .setAll(mode.poolSettings(launcher, directory.resolve("pgwatchdog.conf")));

@@ -32,7 +32,8 @@ public final class ShippedUnit {
         GUARD.forEach(
                 unit -> host.copy(UNITS.resolve(unit), "/etc/systemd/system/" + unit, "0644"));
         String program = program();
-        host.write(program, DaemonLauncher.script(Path.of("/jdk"), Path.of("/checkout")));
+        Path built = DaemonLauncher.program(Path.of("/checkout"));
+        host.write(program, "#!/bin/sh\nexec '%s' \"$@\"\n".formatted(built));
         host.run("chmod", "755", program).orThrow();
         host.run("systemctl", "daemon-reload").orThrow();
     }

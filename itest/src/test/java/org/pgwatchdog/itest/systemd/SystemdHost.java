@@ -30,7 +30,7 @@ import org.pgwatchdog.itest.net.Netns;
 ///
 /// Its files are this machine's with a layer of its own on top, which is gone with it: packages may be installed
 /// and removed there. Nothing runs but systemd and its journal, and no unit is enabled. The tests' checkout is at
-/// `/checkout`, their JDK at `/jdk`. Everything the [Netns] can do works as ever: `holds`, `ip`, `killAll` (the power
+/// `/checkout`. Everything the [Netns] can do works as ever: `holds`, `ip`, `killAll` (the power
 /// goes), and whoever watches its addresses. Other hosts of the network may have a systemd too, or none.
 public final class SystemdHost implements AutoCloseable {
 
@@ -178,7 +178,6 @@ public final class SystemdHost implements AutoCloseable {
                         checkout.resolve("itest/src/test/resources/systemd/boot.sh").toString(),
                         host.name(),
                         checkout.toString(),
-                        System.getProperty("java.home"),
                         root.toString());
         List<String> words = group.inHere(host.inHere(Command.joined(unshare, boot)));
         Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
