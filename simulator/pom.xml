@@ -12,7 +12,9 @@
   <description>Whole clusters of watchdog cores over the real codecs, in virtual time, from one seed.</description>
 
   <properties>
+    <!-- Its tests compute: one machine, optimised once, runs two classes at a time (junit-platform.properties). -->
     <test.compilers>4</test.compilers>
+    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>

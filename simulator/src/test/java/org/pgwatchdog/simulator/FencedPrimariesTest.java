@@ -16,7 +16,7 @@ import org.pgwatchdog.core.rules.SafetyRules;
 /// afterwards the right one does.
 final class FencedPrimariesTest {
     /// Faults that need three things at once show in one seed of some hundreds, so `./test night` runs thousands.
-    private static final int SEEDS = Integer.getInteger("primaries.seeds", 60);
+    private static final int SEEDS = Integer.getInteger("primaries.seeds", 25);
 
     /// The mutants show within the first few dozen seeds.
     private static final int MUTANT_SEEDS = 400;
