@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import org.pgwatchdog.bridge.conf.BridgeSettings.Backend;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.time.PeriodicWatch;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.LostReason;
 import org.pgwatchdog.core.model.NodeId;
@@ -44,6 +45,9 @@ public final class SilentHosts implements AutoCloseable {
 
     /// The kernel repeats a lost packet after a second.
     private static final Duration ANSWER_MAX = Duration.ofMillis(1200);
+
+    /// Within this time a host that is there has mostly answered.
+    private static final Duration ANSWER_USUAL = Duration.ofMillis(50);
 
     /// The time for the host of a leader that has just been replaced for its silence.
     private static final Duration ANSWER_SOON = Duration.ofMillis(300);
@@ -249,14 +253,25 @@ public final class SilentHosts implements AutoCloseable {
     }
 
     private void lookNow(int id, Backend backend) {
-        CompletableFuture<Boolean> mute = new CompletableFuture<>();
-        Thread.ofVirtual().start(() -> mute.complete(isMute(backend)));
-        TcpProbe database = TcpProbe.of(backend.host(), backend.port(), ANSWER_MAX);
+        Task<TcpProbe> probe =
+                Task.start(
+                        "backend-port",
+                        () -> TcpProbe.of(backend.host(), backend.port(), ANSWER_MAX));
+        // Its watchdog is asked only if the database's port is slow, and then at the same time.
+        Optional<Task<Boolean>> mute =
+                probe.await(ANSWER_USUAL).filter(SilentHosts::isAnswer).isPresent()
+                        ? Optional.empty()
+                        : Optional.of(Task.start("watchdog-port", () -> isMute(backend)));
+        TcpProbe database = probe.join();
         if (database instanceof TcpProbe.Refused) {
             listener.refused(id);
-        } else if (!(database instanceof TcpProbe.Answered) && mute.join()) {
+        } else if (!isAnswer(database) && mute.filter(Task::join).isPresent()) {
             listener.hostSilent(id);
         }
+    }
+
+    private static boolean isAnswer(TcpProbe probe) {
+        return probe instanceof TcpProbe.Answered || probe instanceof TcpProbe.Refused;
     }
 
     /// Whether a standby of this leader has fallen silent, which the life check may notice much later.
@@ -282,9 +297,7 @@ public final class SilentHosts implements AutoCloseable {
                 && settings.cluster().nodes().stream()
                         .filter(node -> beside.contains(node.id()))
                         .map(node -> TcpProbe.of(node.host(), node.wdPort(), ANSWER_MAX))
-                        .noneMatch(probe ->
-                                probe instanceof TcpProbe.Answered
-                                        || probe instanceof TcpProbe.Refused);
+                        .noneMatch(SilentHosts::isAnswer);
     }
 
     private boolean isGone(NodeSnapshot node) {
