@@ -95,5 +95,23 @@
       <id>program</id>
       <properties><program.directory>${project.basedir}/../daemon/target/program</program.directory></properties>
     </profile>
+    <profile>
+      <!-- The list of all dependencies for packaging/build: of this module alone, because each takes ten seconds. -->
+      <id>components</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.1</version>
+            <executions>
+              <execution>
+                <phase>compile</phase>
+                <goals><goal>makeBom</goal></goals>
+                <configuration><includeTestScope>false</includeTestScope><outputFormat>json</outputFormat></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>
