@@ -30,9 +30,9 @@ class FirstCommandsIT {
     private static final Pattern LONGEST = Pattern.compile("without an answer for ([0-9.]+) s");
     private static final Pattern NO_WRITES = Pattern.compile("could not write for ([0-9.]+) s");
 
-    /// Processor time of the first command: the build, a takeover and a failover. A newcomer with two cores is promised
-    /// the takeover after about a minute; how long it takes here depends on what else this machine does.
-    private static final double FIRST_COMMAND_MAX_SECONDS = 120;
+    /// The first command builds the program, the second does not: it may need this many times the processor time of the
+    /// second. A limit in seconds would measure the machine, whose speed varies by half from hour to hour.
+    private static final double FIRST_COMMAND_MAX_TIMES = 2;
 
     /// A client that waits longer than this has not seen what the demonstration is to show.
     private static final double OUTAGE_MAX_SECONDS = 10;
@@ -43,7 +43,9 @@ class FirstCommandsIT {
 
         assertThat(shown).contains("building it first", "unpacking a PostgreSQL");
         assertTakeovers(shown);
-        assertThat(found(PROCESSOR_TIME, shown).getFirst()).isLessThan(FIRST_COMMAND_MAX_SECONDS);
+        List<Double> sums = found(PROCESSOR_TIME, shown);
+        double second = sums.get(1) - sums.getFirst();
+        assertThat(sums.getFirst()).isLessThan(FIRST_COMMAND_MAX_TIMES * second);
     }
 
     /// There, as on many servers, no program may be run in `/tmp`.
