@@ -71,7 +71,7 @@
     <module.descriptor.phase>none</module.descriptor.phase>
     <!-- A bare name is looked up in the toolchain; Maven on JDK 25 itself has none (profile own-jdk). -->
     <jar.executable>jar</jar.executable>
-    <!-- Maven on JDK 25 compiles by itself, with a compiler that is warm from the modules before (.mvn/jvm.config). -->
+    <!-- False in the profile own-jdk: Maven on JDK 25 compiles by itself, with a warm compiler (.mvn/jvm.config). -->
     <compiler.fork>true</compiler.fork>
     <spotless.version>3.11.0</spotless.version>
     <google-java-format.version>2.0.0</google-java-format.version>

@@ -82,7 +82,6 @@ class AwsExampleIT extends OwnClusterScenario {
     }
 
     /// Here the address is on no host: AWS translates it.
-
     @Test
     void nativesAndOursMoveTheElasticIpWithTheSameLines() throws IOException {
         label = "aws-example-elastic-ip";

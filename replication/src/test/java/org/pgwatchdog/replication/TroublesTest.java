@@ -23,12 +23,7 @@ class TroublesTest {
             assertThat(trio.prerequisites(0).lacks(false))
                     .extracting(Prerequisites.Lack::line)
                     .contains("full_page_writes = on");
-            trio.paused = true;
-            trio.cutOff(1);
-            trio.cutOff(2);
-            trio.sql(0, "INSERT INTO written VALUES (1)");
-            trio.stop(0, "immediate");
-            trio.failOver(1);
+            replacePrimaryThatHasARowOfItsOwn(trio);
             trio.paused = false;
 
             Trouble trouble = trio.awaitTrouble(0, Trouble.Code.REWIND_REFUSED);
@@ -51,12 +46,7 @@ class TroublesTest {
     @Test
     void rewindThatMeetsARunningServerLeavesItWholeAndIsRepeated() throws Exception {
         try (Trio trio = new Trio().form()) {
-            trio.paused = true;
-            trio.cutOff(1);
-            trio.cutOff(2);
-            trio.sql(0, "INSERT INTO written VALUES (1)");
-            trio.stop(0, "immediate");
-            trio.failOver(1);
+            replacePrimaryThatHasARowOfItsOwn(trio);
             LocalServer old = trio.server(0);
             old.start(false);
             Upstream source = trio.asOwner(1);
@@ -197,5 +187,15 @@ class TroublesTest {
                                             "SELECT slot_name, active FROM pg_replication_slots ORDER BY 1")
                                     .equals("pgwatchdog_1 t\npgwatchdog_2 t"));
         }
+    }
+
+    /// Leaves the keepers paused.
+    private static void replacePrimaryThatHasARowOfItsOwn(Trio trio) throws Exception {
+        trio.paused = true;
+        trio.cutOff(1);
+        trio.cutOff(2);
+        trio.sql(0, "INSERT INTO written VALUES (1)");
+        trio.stop(0, "immediate");
+        trio.failOver(1);
     }
 }
