@@ -27,12 +27,13 @@ import org.pgwatchdog.daemon.control.ControlLimits;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.control.ControlServer;
 import org.pgwatchdog.daemon.control.HookNotice;
+import org.pgwatchdog.daemon.loop.Driver;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.replication.Order;
 
 /// Answers requests on the control socket. Decisions such as a switchover go through the core. Thread-safe.
-final class ControlHandler implements ControlServer.Handler, EffectRouter.Operators {
+final class ControlHandler implements ControlServer.Handler, Driver.Operators {
     /// How long an operator waits for the core's answer to a switchover.
     private static final Duration OPERATOR_TIMEOUT = Duration.ofSeconds(45);
 

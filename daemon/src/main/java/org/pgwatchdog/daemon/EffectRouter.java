@@ -2,18 +2,16 @@ package org.pgwatchdog.daemon;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
-import org.pgwatchdog.core.message.IpcReply;
-import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
-import org.pgwatchdog.core.model.VoteRecord;
-import org.pgwatchdog.core.model.WitnessRecord;
 import org.pgwatchdog.daemon.bridge.LocalPool;
 import org.pgwatchdog.daemon.loop.CoreLoop;
+import org.pgwatchdog.daemon.loop.Driver;
 import org.pgwatchdog.daemon.status.Figures;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.TakeoverLog;
@@ -22,128 +20,44 @@ import org.pgwatchdog.daemon.status.TakeoverLog;
 /// the work or start virtual threads.
 final class EffectRouter implements CoreLoop.Route<Event, Effect> {
     private final Drivers drivers;
+    private final Driver.Lifecheck lifecheck;
+    private final Optional<ModernDrivers> modern;
     private final Watchers watchers;
     private final Function<MonotonicTime, ClusterSnapshot> look;
 
-    /// The connections to the peers.
-    interface Peers {
-        void send(NodeId to, int commandId, PeerMessage message);
-
-        void sendOutbound(NodeId to, int commandId, PeerMessage message);
-
-        void connect(NodeId to);
-
-        void disconnect(NodeId peer);
-    }
-
-    /// The virtual IP.
-    interface Vip {
-        void up(long ticket);
-
-        void down(long ticket);
-
-        void reassert(long ticket);
-
-        void renew(MonotonicTime until, long term);
-
-        void prepare(long ticket);
-
-        void yieldAddress();
-
-        void leave(MonotonicTime until, long term);
-    }
-
-    /// The store of this node's votes.
-    @FunctionalInterface
-    interface Votes {
-        void persist(VoteRecord record);
-    }
-
-    /// The witness store of two nodes.
-    interface Witness {
-        void read(long ticket);
-
-        void write(long ticket, String version, WitnessRecord record);
-    }
-
-    /// The databases of this host that this node can keep from accepting writes.
-    interface Databases {
-        void permit(List<Integer> backends, MonotonicTime until);
-
-        void end(int backend, boolean orderly);
-
-        void resume(int backend);
-    }
-
-    /// Local clients on the IPC socket.
-    @FunctionalInterface
-    interface Clients {
-        void reply(long client, IpcReply reply);
-    }
-
-    /// Operators on the control socket.
-    @FunctionalInterface
-    interface Operators {
-        void answer(long client, boolean done, String text);
-    }
-
-    /// The life check.
-    @FunctionalInterface
-    interface Lifecheck {
-        void pauseForRecovery(boolean active);
-
-        /// Called for each packet from a peer. Only life checks that use this information implement it.
-        default void heardOnLink(NodeId peer) {}
-    }
-
-    /// Ends the process.
-    @FunctionalInterface
-    interface Ending {
-        void halt(String reason);
-    }
-
+    /// The drivers that both generations get from the daemon.
     record Drivers(
-            Peers peers,
-            Vip vip,
-            Votes votes,
+            Driver.Vip vip,
             LocalPool pool,
-            Databases databases,
-            Clients clients,
-            Operators operators,
-            Lifecheck lifecheck,
-            Ending ending,
-            Optional<Witness> witness) {
-        /// The drivers of a node without a witness store.
-        Drivers(
-                Peers peers,
-                Vip vip,
-                Votes votes,
-                LocalPool pool,
-                Databases databases,
-                Clients clients,
-                Operators operators,
-                Lifecheck lifecheck,
-                Ending ending) {
-            this(
-                    peers,
-                    vip,
-                    votes,
-                    pool,
-                    databases,
-                    clients,
-                    operators,
-                    lifecheck,
-                    ending,
-                    Optional.empty());
-        }
-    }
+            Driver.Gate gate,
+            Driver.Databases databases,
+            Driver.Operators operators,
+            Driver.Ending ending) {}
+
+    /// The drivers that only the generation of 3.5 and later has.
+    ///
+    /// @param heard is told the sender of each packet
+    /// @param witness empty without a witness store
+    record ModernDrivers(
+            Driver.Peers peers,
+            Consumer<NodeId> heard,
+            Driver.Votes votes,
+            Driver.Clients clients,
+            Optional<Driver.Witness> witness) {}
 
     record Watchers(NoticeLog log, TakeoverLog takeovers, Figures figures) {}
 
+    /// @param modern empty for the legacy core, which has no effect for these drivers
     /// @param look returns the core's snapshot; called on the core's thread only
     EffectRouter(
-            Drivers drivers, Watchers watchers, Function<MonotonicTime, ClusterSnapshot> look) {
+            Drivers drivers,
+            Driver.Lifecheck lifecheck,
+            Optional<ModernDrivers> modern,
+            Watchers watchers,
+            Function<MonotonicTime, ClusterSnapshot> look) {
         this.drivers = drivers;
+        this.lifecheck = lifecheck;
+        this.modern = modern;
         this.watchers = watchers;
         this.look = look;
     }
@@ -160,15 +74,15 @@ final class EffectRouter implements CoreLoop.Route<Event, Effect> {
         switch (effect) {
             case Effect.Send(var to, var id, var message) -> {
                 watchers.figures().packetSent();
-                drivers.peers().send(to, id, message);
+                modern().peers().send(to, id, message);
             }
             case Effect.SendOutbound(var to, var id, var message) -> {
                 watchers.figures().packetSent();
-                drivers.peers().sendOutbound(to, id, message);
+                modern().peers().sendOutbound(to, id, message);
             }
-            case Effect.Connect(var to) -> drivers.peers().connect(to);
-            case Effect.Disconnect(var peer) -> drivers.peers().disconnect(peer);
-            case Effect.Reply(var client, var reply) -> drivers.clients().reply(client, reply);
+            case Effect.Connect(var to) -> modern().peers().connect(to);
+            case Effect.Disconnect(var peer) -> modern().peers().disconnect(peer);
+            case Effect.Reply(var client, var reply) -> modern().clients().reply(client, reply);
             case Effect.ControlReply(var client, var done, var text) ->
                     drivers.operators().answer(client, done, text);
             case Effect.Escalate(var ticket) -> drivers.vip().up(ticket);
@@ -178,10 +92,10 @@ final class EffectRouter implements CoreLoop.Route<Event, Effect> {
             case Effect.YieldVip _ -> drivers.vip().yieldAddress();
             case Effect.LeaveVip(var until, var term) -> drivers.vip().leave(until, term);
             case Effect.PrepareVip(var ticket) -> drivers.vip().prepare(ticket);
-            case Effect.PersistVote(var record) -> drivers.votes().persist(record);
-            case Effect.ReadWitness(var ticket) -> drivers.witness().orElseThrow().read(ticket);
+            case Effect.PersistVote(var record) -> modern().votes().persist(record);
+            case Effect.ReadWitness(var ticket) -> modern().witness().orElseThrow().read(ticket);
             case Effect.WriteWitness(var ticket, var version, var record) ->
-                    drivers.witness().orElseThrow().write(ticket, version, record);
+                    modern().witness().orElseThrow().write(ticket, version, record);
             case Effect.SyncBackends(var statuses) -> drivers.pool().sync(statuses);
             case Effect.RoleChanged(var role, var known) -> drivers.pool().roleChanged(role, known);
             case Effect.FailoverAnswered(var ticket, var result) ->
@@ -193,12 +107,12 @@ final class EffectRouter implements CoreLoop.Route<Event, Effect> {
             case Effect.RunClusterCommand(var from, var command) ->
                     drivers.pool().run(from, command);
             case Effect.RecoveryMode(var active) -> {
-                drivers.lifecheck().pauseForRecovery(active);
+                lifecheck.pauseForRecovery(active);
                 if (!active) {
-                    drivers.pool().admitClients();
+                    drivers.gate().admit();
                 }
             }
-            case Effect.DrainClients(var ticket) -> drivers.pool().drainClients(ticket);
+            case Effect.DrainClients(var ticket) -> drivers.gate().drain(ticket);
             case Effect.PermitPrimary(var backends, var until) ->
                     drivers.databases().permit(backends, until);
             case Effect.EndPrimary(var backend, var orderly) ->
@@ -212,12 +126,17 @@ final class EffectRouter implements CoreLoop.Route<Event, Effect> {
         }
     }
 
+    private ModernDrivers modern() {
+        return modern.orElseThrow(
+                () -> new IllegalStateException("the legacy core has no driver for this effect"));
+    }
+
     private void count(Event event) {
         Figures figures = watchers.figures();
         figures.stepDone();
         if (event instanceof Event.MessageReceived(var peer, _, _)) {
             figures.packetReceived();
-            drivers.lifecheck().heardOnLink(peer);
+            modern().heard().accept(peer);
         } else if (event instanceof Event.SendFailed) {
             figures.sendFailed();
         } else if (event instanceof Event.ConnectFailed) {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.MonotonicTime;
+import org.pgwatchdog.daemon.loop.Driver;
 import org.pgwatchdog.daemon.restart.RestartNote;
 import org.pgwatchdog.daemon.wiring.RunningGuards;
 import org.pgwatchdog.daemon.wiring.VipWiring;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /// event, except that after [#close] nothing is told any more.
 ///
 /// Thread-safe; no method blocks but [#repair] and [#close].
-final class EscalationRunner implements EffectRouter.Vip {
+final class EscalationRunner implements Driver.Vip {
     private static final Logger LOG = LoggerFactory.getLogger(EscalationRunner.class);
 
     private volatile Setup setup;

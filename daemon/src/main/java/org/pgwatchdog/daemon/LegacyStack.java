@@ -16,7 +16,6 @@ import org.pgwatchdog.core.legacy.LegacyWatchdog;
 import org.pgwatchdog.core.legacy.message.WallTime;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.FailoverResult;
-import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.DatabaseEventId;
@@ -83,7 +82,7 @@ final class LegacyStack implements ProtocolStack {
                         new LifecheckReports(this::offer, parts.suspects(), parts.pools()));
         this.pool =
                 new LegacyPool(
-                        parts.pool(),
+                        parts.drivers().pool(),
                         settings.bridge().mode() != BridgeSettings.Mode.OFF,
                         parts.watchers().log(),
                         event -> {
@@ -101,7 +100,12 @@ final class LegacyStack implements ProtocolStack {
                                 lifecheck,
                                 ticket -> probe(settings, ticket),
                                 pool),
-                        sharedRouter(core),
+                        new EffectRouter(
+                                parts.drivers(),
+                                lifecheck::pauseForRecovery,
+                                Optional.empty(),
+                                parts.watchers(),
+                                core::snapshot),
                         parts.watchers(),
                         numbering);
         this.loop = new CoreLoop<>(core, parts.clock(), recorder, router, parts.onFault());
@@ -137,26 +141,6 @@ final class LegacyStack implements ProtocolStack {
         }
     }
 
-    private EffectRouter sharedRouter(LegacyCoreAdapter core) {
-        return new EffectRouter(
-                new EffectRouter.Drivers(
-                        new NoLinks(),
-                        parts.vip(),
-                        record -> {
-                            throw new IllegalStateException("no vote is stored: " + record);
-                        },
-                        parts.pool(),
-                        parts.databases(),
-                        (client, reply) -> {
-                            throw new IllegalStateException("no client waits: " + client + reply);
-                        },
-                        parts.operators(),
-                        lifecheck::pauseForRecovery,
-                        parts.ending()),
-                parts.watchers(),
-                core::snapshot);
-    }
-
     @Override
     public void listen(WatchdogSettings settings) throws IOException {
         peers.listen(NodeListeners.addressOf(settings.peers()));
@@ -179,7 +163,7 @@ final class LegacyStack implements ProtocolStack {
                 if (detachment.isPresent()) {
                     yield share(new Event.FailoverWanted(ticket, detachment.get(), reason));
                 }
-                parts.pool().failoverAnswered(ticket, FailoverResult.INVALID_FUNCTION);
+                parts.drivers().pool().failoverAnswered(ticket, FailoverResult.INVALID_FUNCTION);
                 yield true;
             }
             case Event.BackendsReported(var statuses, _) -> {
@@ -304,33 +288,6 @@ final class LegacyStack implements ProtocolStack {
             return event instanceof LegacyEvent.RequestReceived
                     || event instanceof LegacyEvent.RequestDistrusted
                     || event instanceof LegacyEvent.HeartbeatHeard;
-        }
-    }
-
-    /// The peer driver for a protocol without permanent connections. Any call is a bug.
-    private static final class NoLinks implements EffectRouter.Peers {
-        @Override
-        public void send(NodeId to, int commandId, PeerMessage message) {
-            throw none(to);
-        }
-
-        @Override
-        public void sendOutbound(NodeId to, int commandId, PeerMessage message) {
-            throw none(to);
-        }
-
-        @Override
-        public void connect(NodeId to) {
-            throw none(to);
-        }
-
-        @Override
-        public void disconnect(NodeId peer) {
-            throw none(peer);
-        }
-
-        private static IllegalStateException none(NodeId node) {
-            return new IllegalStateException("there is no link to node " + node);
         }
     }
 }

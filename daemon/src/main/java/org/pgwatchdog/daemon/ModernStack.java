@@ -15,9 +15,9 @@ import org.pgwatchdog.core.message.PeerAside;
 import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.model.DatabaseEventId;
 import org.pgwatchdog.core.model.NodeId;
-import org.pgwatchdog.core.model.WitnessRecord;
 import org.pgwatchdog.daemon.loop.Core;
 import org.pgwatchdog.daemon.loop.CoreLoop;
+import org.pgwatchdog.daemon.loop.Driver;
 import org.pgwatchdog.daemon.loop.FlightOrigin;
 import org.pgwatchdog.daemon.loop.FlightRecorder;
 import org.pgwatchdog.daemon.peer.PacketMetadata;
@@ -87,17 +87,15 @@ final class ModernStack implements ProtocolStack {
         Core<Event, Effect> core = Core.of(origin.newCore());
         EffectRouter router =
                 new EffectRouter(
-                        new EffectRouter.Drivers(
-                                new MeshPeers(mesh),
-                                parts.vip(),
-                                votes::persist,
-                                parts.pool(),
-                                parts.databases(),
-                                ipc::reply,
-                                parts.operators(),
-                                new WatchedPeers(lifecheck),
-                                parts.ending(),
-                                witness.map(StoredWitness::new)),
+                        parts.drivers(),
+                        lifecheck::pauseForRecovery,
+                        Optional.of(
+                                new EffectRouter.ModernDrivers(
+                                        mesh,
+                                        lifecheck::heardOnLink,
+                                        votes::persist,
+                                        ipc::reply,
+                                        witness.map(Driver.Witness.class::cast))),
                         parts.watchers(),
                         core::snapshot);
         this.loop = new CoreLoop<>(core, parts.clock(), recorder, router, parts.onFault());
@@ -166,55 +164,6 @@ final class ModernStack implements ProtocolStack {
     public void close() {
         Closings.run(
                 mesh::close, ipc::close, votes::close, () -> witness.ifPresent(it -> it.close()));
-    }
-
-    /// The witness store, as the router sees it.
-    private record StoredWitness(WitnessDriver driver) implements EffectRouter.Witness {
-        @Override
-        public void read(long ticket) {
-            driver.read(ticket);
-        }
-
-        @Override
-        public void write(long ticket, String version, WitnessRecord record) {
-            driver.write(ticket, version, record);
-        }
-    }
-
-    /// The life check, as the router sees it.
-    private record WatchedPeers(Lifecheck lifecheck) implements EffectRouter.Lifecheck {
-        @Override
-        public void pauseForRecovery(boolean active) {
-            lifecheck.pauseForRecovery(active);
-        }
-
-        @Override
-        public void heardOnLink(NodeId peer) {
-            lifecheck.heardOnLink(peer);
-        }
-    }
-
-    /// Connects the core's effects for peers to the TCP mesh.
-    private record MeshPeers(PeerMesh mesh) implements EffectRouter.Peers {
-        @Override
-        public void send(NodeId to, int commandId, PeerMessage message) {
-            mesh.send(to, commandId, message);
-        }
-
-        @Override
-        public void sendOutbound(NodeId to, int commandId, PeerMessage message) {
-            mesh.sendOutbound(to, commandId, message);
-        }
-
-        @Override
-        public void connect(NodeId to) {
-            mesh.connect(to);
-        }
-
-        @Override
-        public void disconnect(NodeId peer) {
-            mesh.disconnect(peer);
-        }
     }
 
     /// The additional fields of packets between pgwatchdog nodes: send times, whether the sender reaches the virtual IP,

@@ -43,7 +43,7 @@ final class NodeBridge implements AutoCloseable {
                 new DatabaseDriver.Secrets(options.keyFile(), options.pcpPassfile());
         LocalPgpoolProbe local = new LocalPgpoolProbe(LifecheckWiring.localOf(settings));
         gate = ClientGate.of(settings, secrets, node, local::isStopped);
-        pool = off ? Optional.empty() : Optional.of(new BridgedPool(settings, secrets, node, gate));
+        pool = off ? Optional.empty() : Optional.of(new BridgedPool(settings, secrets, node));
         tools = pool.map(one -> new PatientPort("its pcp tools", one::open, node.notices()));
         silentHosts =
                 pool.map(
@@ -59,8 +59,7 @@ final class NodeBridge implements AutoCloseable {
                                         controlHandler))
                         : Optional.empty();
         effects =
-                pool.<LocalPool>map(one -> one)
-                        .orElseGet(() -> new UnbridgedPool(node.notices(), gate));
+                pool.<LocalPool>map(one -> one).orElseGet(() -> new UnbridgedPool(node.notices()));
     }
 
     private record SilenceReports(BridgedPool pool) implements SilentHosts.Listener {
@@ -88,6 +87,11 @@ final class NodeBridge implements AutoCloseable {
     /// The driver for the core's effects on the local pgpool.
     LocalPool effects() {
         return effects;
+    }
+
+    /// Works without a bridge too, because clients connect to this pgpool anyway.
+    ClientGate gate() {
+        return gate;
     }
 
     /// Opens the port for PCP tools.

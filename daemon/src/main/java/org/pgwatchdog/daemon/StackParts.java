@@ -4,7 +4,6 @@ import io.netty.channel.EventLoop;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.pgwatchdog.core.model.MonotonicTime;
-import org.pgwatchdog.daemon.bridge.LocalPool;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.reach.Suspects;
@@ -14,11 +13,7 @@ import org.pgwatchdog.daemon.wiring.RunOptions;
 ///
 /// @param clock the core's clock
 /// @param peerLoop the Netty thread for connections to peers
-/// @param vip raises and drops the virtual IP
-/// @param pool the local pgpool
-/// @param databases keeps the databases of this host from accepting writes without a permit
-/// @param operators answers requests on the control socket
-/// @param ending ends the process
+/// @param drivers carry out the effects that both generations have
 /// @param nodeHistory adds time stamps to packets for pgwatchdog peers and answers their questions
 /// @param peerReports what the nodes report to each other about the virtual IP
 /// @param pools what the nodes report to each other about their pgpools
@@ -29,11 +24,7 @@ record StackParts(
         RunOptions options,
         Supplier<MonotonicTime> clock,
         EventLoop peerLoop,
-        EffectRouter.Vip vip,
-        LocalPool pool,
-        EffectRouter.Databases databases,
-        EffectRouter.Operators operators,
-        EffectRouter.Ending ending,
+        EffectRouter.Drivers drivers,
         NodeHistory nodeHistory,
         PeerVipReports peerReports,
         PeerPoolReports pools,

@@ -11,21 +11,12 @@ import org.pgwatchdog.core.message.FailoverResult;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.PoolRole;
-import org.pgwatchdog.daemon.bridge.ClientGate;
 import org.pgwatchdog.daemon.bridge.LocalPool;
 import org.pgwatchdog.daemon.status.NoticeLog;
 
 /// The driver for the local pgpool with `bridge_mode = 'off'`. It logs the cluster's decisions about backends and does
 /// not carry them out. The core keeps the backend status itself.
-final class UnbridgedPool implements LocalPool {
-    private final NoticeLog log;
-    private final ClientGate gate;
-
-    /// @param gate works without a bridge too, because clients connect to this pgpool anyway
-    UnbridgedPool(NoticeLog log, ClientGate gate) {
-        this.log = log;
-        this.gate = gate;
-    }
+record UnbridgedPool(NoticeLog log) implements LocalPool {
 
     @Override
     public void roleChanged(PoolRole role, Optional<BackendStatuses> known) {}
@@ -80,16 +71,6 @@ final class UnbridgedPool implements LocalPool {
                         + " orders "
                         + command.name()
                         + "; not carried out, because bridge_mode is 'off'");
-    }
-
-    @Override
-    public void drainClients(long ticket) {
-        gate.drain(ticket);
-    }
-
-    @Override
-    public void admitClients() {
-        gate.admit();
     }
 
     private void tell(NoticeCode code, NoticeLevel level, String text) {

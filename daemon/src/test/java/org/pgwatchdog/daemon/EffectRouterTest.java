@@ -32,6 +32,7 @@ import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.core.model.WitnessRecord;
 import org.pgwatchdog.daemon.bridge.LocalPool;
 import org.pgwatchdog.daemon.loop.CoreLoop;
+import org.pgwatchdog.daemon.loop.Driver;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.Figures;
 import org.pgwatchdog.daemon.status.HistoryEntry;
@@ -50,17 +51,21 @@ class EffectRouterTest {
     private final EffectRouter router =
             new EffectRouter(
                     new EffectRouter.Drivers(
-                            new RecordingPeers(),
                             new RecordingVip(),
-                            record -> done.add("persist " + record.term()),
                             new RecordingPool(),
+                            new RecordingGate(),
                             new RecordingDatabases(),
-                            (client, reply) -> done.add("reply " + client + " " + reply),
                             (client, ok, text) ->
                                     done.add("answer " + client + " " + ok + " " + text),
-                            active -> done.add("recovery " + active),
-                            reason -> done.add("halt " + reason),
-                            Optional.of(new RecordingWitness())),
+                            reason -> done.add("halt " + reason)),
+                    active -> done.add("recovery " + active),
+                    Optional.of(
+                            new EffectRouter.ModernDrivers(
+                                    new RecordingPeers(),
+                                    peer -> done.add("heard " + peer),
+                                    record -> done.add("persist " + record.term()),
+                                    (client, reply) -> done.add("reply " + client + " " + reply),
+                                    Optional.of(new RecordingWitness()))),
                     new EffectRouter.Watchers(new NoticeLog(history), takeovers, figures),
                     _ -> Samples.snapshot(WatchdogState.LEADER));
 
@@ -172,7 +177,7 @@ class EffectRouterTest {
                         new MonotonicTime(1), new Event.DeadlineReached(), List.of(effects)));
     }
 
-    private final class RecordingPeers implements EffectRouter.Peers {
+    private final class RecordingPeers implements Driver.Peers {
         @Override
         public void send(NodeId to, int commandId, PeerMessage message) {
             done.add("send " + commandId);
@@ -194,7 +199,7 @@ class EffectRouterTest {
         }
     }
 
-    private final class RecordingVip implements EffectRouter.Vip {
+    private final class RecordingVip implements Driver.Vip {
         @Override
         public void up(long ticket) {
             done.add("up " + ticket);
@@ -231,7 +236,7 @@ class EffectRouterTest {
         }
     }
 
-    private final class RecordingDatabases implements EffectRouter.Databases {
+    private final class RecordingDatabases implements Driver.Databases {
         @Override
         public void permit(List<Integer> backends, MonotonicTime until) {
             done.add("permit " + backends + " " + until.nanos());
@@ -248,7 +253,7 @@ class EffectRouterTest {
         }
     }
 
-    private final class RecordingWitness implements EffectRouter.Witness {
+    private final class RecordingWitness implements Driver.Witness {
         @Override
         public void read(long ticket) {
             done.add("read " + ticket);
@@ -260,16 +265,19 @@ class EffectRouterTest {
         }
     }
 
-    private final class RecordingPool implements LocalPool {
+    private final class RecordingGate implements Driver.Gate {
         @Override
-        public void drainClients(long ticket) {
+        public void drain(long ticket) {
             done.add("drain " + ticket);
         }
 
         @Override
-        public void admitClients() {
+        public void admit() {
             done.add("admit");
         }
+    }
+
+    private final class RecordingPool implements LocalPool {
 
         @Override
         public void sync(BackendStatuses statuses) {

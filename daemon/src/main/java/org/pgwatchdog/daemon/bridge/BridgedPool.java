@@ -53,7 +53,7 @@ public final class BridgedPool implements LocalPool, AutoCloseable {
     private final Optional<PcpServer> pcpServer;
     private final Optional<ManagedReplication> replication;
     private final boolean looks;
-    private final ClientGate gate;
+
     private volatile Runnable votesWanted = () -> {};
     private volatile Runnable primarySilent = () -> {};
 
@@ -80,13 +80,11 @@ public final class BridgedPool implements LocalPool, AutoCloseable {
         void stop(String reason);
     }
 
-    /// @param gate keeps clients out and admits them again; the caller closes it
-    public BridgedPool(
-            WatchdogSettings settings, DatabaseDriver.Secrets secrets, Node node, ClientGate gate) {
+    public BridgedPool(WatchdogSettings settings, DatabaseDriver.Secrets secrets, Node node) {
         BridgeParts parts = new BridgeParts(settings, secrets);
         this.clients = parts.clientHold();
         this.pool = parts.pool(clients);
-        this.gate = gate;
+
         this.looks = parts.reachesPool();
         this.databases =
                 new DatabaseDriver(settings, secrets, ledger, new BackendDoubts(node.notices()));
@@ -260,16 +258,6 @@ public final class BridgedPool implements LocalPool, AutoCloseable {
     @Override
     public void run(NodeId from, ClusterCommand command) {
         orders.run(from, command);
-    }
-
-    @Override
-    public void drainClients(long ticket) {
-        gate.drain(ticket);
-    }
-
-    @Override
-    public void admitClients() {
-        gate.admit();
     }
 
     @Override

@@ -29,6 +29,7 @@ import org.pgwatchdog.core.model.BackendState;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
+import org.pgwatchdog.daemon.loop.Driver;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +43,7 @@ import org.slf4j.LoggerFactory;
 /// first end of a recovery therefore always admits them.
 ///
 /// Thread-safe and never blocks: one worker does the work in order.
-public final class ClientGate implements AutoCloseable {
+public final class ClientGate implements Driver.Gate, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientGate.class);
     private static final String BEGIN = "bridge_recovery_begin_command";
     private static final String END = "bridge_recovery_end_command";
@@ -135,6 +136,7 @@ public final class ClientGate implements AutoCloseable {
     }
 
     /// Blocks new clients and waits until the others have left. The result is an [Event.ClientsDrained].
+    @Override
     public void drain(long ticket) {
         long order = orders.incrementAndGet();
         begin(() -> {
@@ -143,6 +145,7 @@ public final class ClientGate implements AutoCloseable {
     }
 
     /// Admits clients again and cancels a wait.
+    @Override
     public void admit() {
         orders.incrementAndGet();
         begin(this::open);

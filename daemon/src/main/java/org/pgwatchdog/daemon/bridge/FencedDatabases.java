@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PrimaryRole;
 import org.pgwatchdog.core.model.MonotonicTime;
+import org.pgwatchdog.daemon.loop.Driver;
 import org.pgwatchdog.daemon.wiring.PrimaryGuard;
 import org.pgwatchdog.daemon.wiring.VipGuards;
 import org.pgwatchdog.database.Outcome;
@@ -32,7 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /// Connects the core with the PostgreSQL servers of this host (`primary_fencing`): hands on its permits, has servers ended, and
 /// reports which ones run as primaries. Thread-safe; nothing but [#start], [#primarySilent] and [#close] waits.
-public final class FencedDatabases implements PrimaryFence.Listener, AutoCloseable {
+public final class FencedDatabases
+        implements Driver.Databases, PrimaryFence.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FencedDatabases.class);
 
     /// How long the start waits to learn which servers run as primaries. Other nodes must know that from the beginning.
@@ -167,6 +169,7 @@ public final class FencedDatabases implements PrimaryFence.Listener, AutoCloseab
     // What the core orders.
 
     /// Lets these backends accept writes until then, and no others.
+    @Override
     public synchronized void permit(List<Integer> backends, MonotonicTime end) {
         allowed = backends;
         until = end;
@@ -186,6 +189,7 @@ public final class FencedDatabases implements PrimaryFence.Listener, AutoCloseab
     }
 
     /// Ends a database that another one replaces; the core hears how that went.
+    @Override
     public void end(int backend, boolean orderly) {
         PrimaryFence now = current();
         if (now == null) {
@@ -247,6 +251,7 @@ public final class FencedDatabases implements PrimaryFence.Listener, AutoCloseab
     }
 
     /// Makes a database the primary again that was kept from it.
+    @Override
     public void resume(int backend) {
         PrimaryFence now = current();
         if (now != null) {

@@ -27,10 +27,4 @@ public interface LocalPool {
     void restoreQuarantined();
 
     void run(NodeId from, ClusterCommand command);
-
-    /// Blocks new clients and waits for the others to leave.
-    void drainClients(long ticket);
-
-    /// Admits clients again.
-    void admitClients();
 }

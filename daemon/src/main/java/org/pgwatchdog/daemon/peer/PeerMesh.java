@@ -29,6 +29,7 @@ import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.daemon.logging.RepeatLimit;
+import org.pgwatchdog.daemon.loop.Driver;
 import org.pgwatchdog.session.HostNames;
 import org.pgwatchdog.wire.peer.PeerMessageCodec;
 import org.pgwatchdog.wire.peer.PeerPacket;
@@ -42,7 +43,8 @@ import org.slf4j.LoggerFactory;
 /// ever blocks the loop: names are resolved on virtual threads.
 ///
 /// Each connection fails alone: whatever one peer sends or leaves unread closes that connection only.
-public final class PeerMesh implements AutoCloseable, PeerOrders, PeerConnection.Owner {
+public final class PeerMesh
+        implements AutoCloseable, Driver.Peers, PeerOrders, PeerConnection.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(PeerMesh.class);
 
     /// How long the resolution of a host name may take.
@@ -137,6 +139,7 @@ public final class PeerMesh implements AutoCloseable, PeerOrders, PeerConnection
 
     /// Sends on the outbound connection if it is up, else on the inbound one, else tells
     /// [Event.SendFailed].
+    @Override
     public void send(NodeId to, int commandId, PeerMessage message) {
         guarded.run(() -> {
             PeerLink link = link(to);
@@ -149,6 +152,7 @@ public final class PeerMesh implements AutoCloseable, PeerOrders, PeerConnection
     }
 
     /// Sends on the outbound connection or tells [Event.SendFailed].
+    @Override
     public void sendOutbound(NodeId to, int commandId, PeerMessage message) {
         guarded.run(() -> {
             PeerLink link = link(to);
@@ -187,6 +191,7 @@ public final class PeerMesh implements AutoCloseable, PeerOrders, PeerConnection
     }
 
     /// Starts to connect, unless an outbound connection is up or under way.
+    @Override
     public void connect(NodeId to) {
         guarded.run(() -> {
             PeerLink link = link(to);
@@ -198,6 +203,7 @@ public final class PeerMesh implements AutoCloseable, PeerOrders, PeerConnection
     }
 
     /// Closes both connections of a peer, once what was sent is written, without a `LinkClosed`.
+    @Override
     public void disconnect(NodeId peer) {
         guarded.run(() -> link(peer).disconnect("closed by this node"));
     }

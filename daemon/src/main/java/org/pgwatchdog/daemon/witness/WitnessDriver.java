@@ -10,12 +10,13 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.conf.WitnessSettings;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.WitnessRecord;
+import org.pgwatchdog.daemon.loop.Driver;
 
 /// Carries out the core's requests to the witness store, and answers each with an event. Never blocks.
 ///
 /// Each request has a platform thread: a call to a file server that is away cannot be interrupted, and would take the carrier of
 /// all virtual threads with it. The core does not wait for a request that hangs, but sends another.
-public final class WitnessDriver implements AutoCloseable {
+public final class WitnessDriver implements Driver.Witness, AutoCloseable {
     /// Requests that may hang at once; one more fails at once.
     private static final int REQUESTS_MAX = 16;
 
@@ -53,10 +54,12 @@ public final class WitnessDriver implements AutoCloseable {
         return new WitnessDriver(WitnessStore.of(place, settings, "node"), place.toString(), sink);
     }
 
+    @Override
     public void read(long ticket) {
         start(ticket, store::read);
     }
 
+    @Override
     public void write(long ticket, String version, WitnessRecord record) {
         start(ticket, () -> store.replace(version, record));
     }
