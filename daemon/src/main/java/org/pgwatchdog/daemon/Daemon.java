@@ -253,7 +253,7 @@ public final class Daemon {
         try {
             open();
         } catch (StartupFailure failure) {
-            if (stack.isAlive()) {
+            if (stack.loop().isAlive()) {
                 stop(NOT_STARTED);
             } else {
                 end(1, NOT_STARTED);
@@ -508,7 +508,7 @@ public final class Daemon {
             // PatientStart logs the reason of repeated failures, so it is not logged again here.
             LOG.atLevel(reason.equals(NOT_STARTED) ? Level.DEBUG : Level.INFO)
                     .log("ending: {}", reason);
-            stack.end();
+            stack.loop().end();
             if (stopWanted && !restart.isSet()) {
                 databases.release();
             }

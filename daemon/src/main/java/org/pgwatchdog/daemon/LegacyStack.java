@@ -13,25 +13,22 @@ import org.pgwatchdog.core.legacy.LegacyConfig;
 import org.pgwatchdog.core.legacy.LegacyEffect;
 import org.pgwatchdog.core.legacy.LegacyEvent;
 import org.pgwatchdog.core.legacy.LegacyWatchdog;
-import org.pgwatchdog.core.legacy.message.WallTime;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.FailoverResult;
 import org.pgwatchdog.core.model.BackendStatuses;
-import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.DatabaseEventId;
 import org.pgwatchdog.core.model.Durations;
-import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.daemon.legacy.LegacyHeartbeats;
 import org.pgwatchdog.daemon.legacy.LegacyPeers;
+import org.pgwatchdog.daemon.legacy.LegacySendTimes;
 import org.pgwatchdog.daemon.legacy.LegacySnapshotMapper;
 import org.pgwatchdog.daemon.legacy.NodeNumbering;
 import org.pgwatchdog.daemon.loop.Core;
 import org.pgwatchdog.daemon.loop.CoreLoop;
 import org.pgwatchdog.daemon.loop.FlightOrigin;
 import org.pgwatchdog.daemon.loop.FlightRecorder;
-import org.pgwatchdog.daemon.wiring.LifecheckWiring;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.lifecheck.Lifecheck;
 import org.pgwatchdog.lifecheck.TrustedServerSettings;
@@ -46,7 +43,6 @@ final class LegacyStack implements ProtocolStack {
     /// Time limit for checking whether a host answers at the virtual IP.
     private static final Duration VIP_PROBE_TIMEOUT = Duration.ofMillis(1_500);
 
-    private final FlightRecorder<LegacyEvent, LegacyEffect> recorder;
     private final LegacyPeers peers;
     private final Lifecheck lifecheck;
     private final LegacyPool pool;
@@ -70,28 +66,19 @@ final class LegacyStack implements ProtocolStack {
                                 settings.bridge().failover().recoveryTimeout()),
                         this::tell,
                         parts.onFault());
-        LegacyHeartbeats heartbeats =
-                new LegacyHeartbeats(
-                        authentication,
-                        event -> {
-                            boolean _ = tell(event);
-                        });
-        this.lifecheck =
-                new Lifecheck(
-                        LifecheckWiring.settingsOf(settings, parts.options(), heartbeats),
-                        new LifecheckReports(this::offer, parts.suspects(), parts.pools()));
+        LegacyHeartbeats heartbeats = new LegacyHeartbeats(authentication, this::tell);
+        this.lifecheck = parts.lifecheck(settings, heartbeats, this::offer);
         this.pool =
                 new LegacyPool(
                         parts.drivers().pool(),
                         settings.bridge().mode() != BridgeSettings.Mode.OFF,
                         parts.watchers().log(),
-                        event -> {
-                            boolean _ = tell(event);
-                        });
+                        this::tell);
         FlightOrigin.Legacy origin =
-                new FlightOrigin.Legacy(config, parts.clock().get(), wallClock());
-        this.recorder = new FlightRecorder<>(origin);
-        LegacyCoreAdapter core = new LegacyCoreAdapter(origin.newCore());
+                new FlightOrigin.Legacy(
+                        config, parts.clock().get(), LegacySendTimes.of(Instant.now()));
+
+        Core<LegacyEvent, LegacyEffect> core = coreOf(origin.newCore());
         LegacyRouter router =
                 new LegacyRouter(
                         new LegacyRouter.Drivers(
@@ -105,10 +92,12 @@ final class LegacyStack implements ProtocolStack {
                                 lifecheck::pauseForRecovery,
                                 Optional.empty(),
                                 parts.watchers(),
-                                core::snapshot),
+                                core.snapshot()),
                         parts.watchers(),
                         numbering);
-        this.loop = new CoreLoop<>(core, parts.clock(), recorder, router, parts.onFault());
+        this.loop =
+                new CoreLoop<>(
+                        core, parts.clock(), new FlightRecorder<>(origin), router, parts.onFault());
     }
 
     private static LegacyConfig configOf(WatchdogSettings settings, NodeNumbering numbering)
@@ -139,6 +128,18 @@ final class LegacyStack implements ProtocolStack {
             throw StartupFailure.configuration(
                     "with watchdog_protocol = '3': " + wrong.getMessage());
         }
+    }
+
+    private Core<LegacyEvent, LegacyEffect> coreOf(LegacyWatchdog watchdog) {
+        var mapper = new LegacySnapshotMapper();
+        return new Core<>(
+                watchdog,
+                now -> mapper.of(watchdog.snapshot(now), now, backends),
+                new LegacyEvent.Shared(new Event.DeadlineReached()),
+                event ->
+                        event instanceof LegacyEvent.RequestReceived
+                                || event instanceof LegacyEvent.RequestDistrusted
+                                || event instanceof LegacyEvent.HeartbeatHeard);
     }
 
     @Override
@@ -240,54 +241,7 @@ final class LegacyStack implements ProtocolStack {
     }
 
     @Override
-    public FlightRecorder<LegacyEvent, LegacyEffect> recorder() {
-        return recorder;
-    }
-
-    @Override
     public void close() {
         peers.close();
-    }
-
-    private static WallTime wallClock() {
-        Instant now = Instant.now();
-        return new WallTime(now.getEpochSecond() & WallTime.FIELD_MAX, now.getNano() / 1_000);
-    }
-
-    /// Adapts the legacy core to [CoreLoop].
-    private final class LegacyCoreAdapter implements Core<LegacyEvent, LegacyEffect> {
-        private final LegacyWatchdog watchdog;
-        private final LegacySnapshotMapper mapper = new LegacySnapshotMapper();
-
-        LegacyCoreAdapter(LegacyWatchdog watchdog) {
-            this.watchdog = watchdog;
-        }
-
-        @Override
-        public List<LegacyEffect> step(MonotonicTime now, LegacyEvent event) {
-            return watchdog.step(now, event);
-        }
-
-        @Override
-        public MonotonicTime deadline() {
-            return watchdog.deadline();
-        }
-
-        @Override
-        public ClusterSnapshot snapshot(MonotonicTime now) {
-            return mapper.of(watchdog.snapshot(now), now, backends);
-        }
-
-        @Override
-        public LegacyEvent deadlineReached() {
-            return new LegacyEvent.Shared(new Event.DeadlineReached());
-        }
-
-        @Override
-        public boolean isForeign(LegacyEvent event) {
-            return event instanceof LegacyEvent.RequestReceived
-                    || event instanceof LegacyEvent.RequestDistrusted
-                    || event instanceof LegacyEvent.HeartbeatHeard;
-        }
     }
 }

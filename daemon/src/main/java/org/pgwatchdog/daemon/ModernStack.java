@@ -13,7 +13,6 @@ import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.IpcReply;
 import org.pgwatchdog.core.message.PeerAside;
 import org.pgwatchdog.core.message.PeerMessage;
-import org.pgwatchdog.core.model.DatabaseEventId;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.loop.Core;
 import org.pgwatchdog.daemon.loop.CoreLoop;
@@ -27,10 +26,11 @@ import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.status.HybridClock;
 import org.pgwatchdog.daemon.votes.VoteStore;
-import org.pgwatchdog.daemon.wiring.LifecheckWiring;
 import org.pgwatchdog.daemon.witness.WitnessDriver;
+import org.pgwatchdog.lifecheck.HeartbeatDialect;
 import org.pgwatchdog.lifecheck.Lifecheck;
 import org.pgwatchdog.wire.auth.PeerAuthentication;
+import org.pgwatchdog.wire.heartbeat.HeartbeatLayout;
 import org.pgwatchdog.wire.ipc.IpcAuthentication;
 import org.pgwatchdog.wire.peer.PeerMessageCodec;
 
@@ -38,7 +38,7 @@ import org.pgwatchdog.wire.peer.PeerMessageCodec;
 /// tools, votes that outlive the process, and [org.pgwatchdog.core.Watchdog].
 final class ModernStack implements ProtocolStack {
     private final PeerAuthentication authentication;
-    private final FlightRecorder<Event, Effect> recorder;
+
     private final VoteStore votes;
     private final Optional<WitnessDriver> witness;
     private final PeerMesh mesh;
@@ -61,7 +61,7 @@ final class ModernStack implements ProtocolStack {
                         : Optional.empty();
         FlightOrigin.Modern origin =
                 FlightOrigin.Modern.fresh(settings.cluster(), random, votes.remember());
-        this.recorder = new FlightRecorder<>(origin);
+
         this.mesh =
                 new PeerMesh(
                         parts.peerLoop(),
@@ -81,9 +81,10 @@ final class ModernStack implements ProtocolStack {
                         new IpcAuthentication(authentication, random.nextInt()),
                         this::offerOfClient);
         this.lifecheck =
-                new Lifecheck(
-                        LifecheckWiring.settingsOf(settings, parts.options(), authentication),
-                        new LifecheckReports(this::offer, parts.suspects(), parts.pools()));
+                parts.lifecheck(
+                        settings,
+                        HeartbeatDialect.modern(authentication, HeartbeatLayout.HOST_254),
+                        this::offer);
         Core<Event, Effect> core = Core.of(origin.newCore());
         EffectRouter router =
                 new EffectRouter(
@@ -97,8 +98,10 @@ final class ModernStack implements ProtocolStack {
                                         ipc::reply,
                                         witness.map(Driver.Witness.class::cast))),
                         parts.watchers(),
-                        core::snapshot);
-        this.loop = new CoreLoop<>(core, parts.clock(), recorder, router, parts.onFault());
+                        core.snapshot());
+        this.loop =
+                new CoreLoop<>(
+                        core, parts.clock(), new FlightRecorder<>(origin), router, parts.onFault());
     }
 
     @Override
@@ -146,18 +149,9 @@ final class ModernStack implements ProtocolStack {
         offer(new Event.ConfigReloaded(next.cluster()));
     }
 
-    /// Nobody waits for it: the leader decides alone.
-    @Override
-    public void commandsRan(DatabaseEventId id) {}
-
     @Override
     public Lifecheck lifecheck() {
         return lifecheck;
-    }
-
-    @Override
-    public FlightRecorder<Event, Effect> recorder() {
-        return recorder;
     }
 
     @Override

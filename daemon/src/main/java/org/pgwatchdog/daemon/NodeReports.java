@@ -97,7 +97,7 @@ final class NodeReports {
                 document,
                 sources.figures(),
                 sources.takeovers().count(),
-                sources.stack().backlog(),
+                sources.stack().loop().backlog(),
                 sources.stateKept().getAsBoolean(),
                 new VipFigures(sources.watches().repairs(), escalation.vip().calls()));
     }
@@ -121,7 +121,7 @@ final class NodeReports {
         header.addProperty("node", settings.get().cluster().localId().value());
         header.addProperty("at", now.toString());
         try {
-            sources.stack().recorder().dump(file, header);
+            sources.stack().loop().recorder().dump(file, header);
             return ControlAnswer.done("flight recorder written to " + file);
         } catch (IOException failed) {
             return ControlAnswer.failed(

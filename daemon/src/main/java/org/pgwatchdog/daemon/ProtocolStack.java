@@ -9,7 +9,6 @@ import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.DatabaseEventId;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.loop.CoreLoop;
-import org.pgwatchdog.daemon.loop.FlightRecorder;
 import org.pgwatchdog.daemon.peer.PeerOrders;
 import org.pgwatchdog.lifecheck.Lifecheck;
 
@@ -50,32 +49,15 @@ interface ProtocolStack extends AutoCloseable {
         return PeerOrders.NONE;
     }
 
-    /// The number of events that wait for the core.
-    default int backlog() {
-        return loop().backlog();
-    }
-
-    /// Whether the core runs.
-    default boolean isAlive() {
-        return loop().isAlive();
-    }
-
-    /// Ends the core after its current step and discards the waiting events.
-    default void end() {
-        loop().end();
-    }
-
     /// Applies a reloaded configuration. It differs only in settings that can change at run time.
     void use(WatchdogSettings next);
 
     /// Reports that the operator's commands for this backend event have run here, or that there were none. The rest of
-    /// the failover may still take longer.
-    void commandsRan(DatabaseEventId id);
+    /// the failover may still take longer. Only the legacy core waits for it; from 3.5 on the leader decides alone.
+    default void commandsRan(DatabaseEventId id) {}
 
     /// The life check with this generation's heartbeats; not started yet.
     Lifecheck lifecheck();
-
-    FlightRecorder<?, ?> recorder();
 
     /// Closes the listeners and all connections.
     @Override

@@ -2,12 +2,18 @@ package org.pgwatchdog.daemon;
 
 import io.netty.channel.EventLoop;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.reach.Suspects;
+import org.pgwatchdog.daemon.wiring.LifecheckWiring;
 import org.pgwatchdog.daemon.wiring.RunOptions;
+import org.pgwatchdog.lifecheck.HeartbeatDialect;
+import org.pgwatchdog.lifecheck.Lifecheck;
 
 /// What both protocol stacks get from the daemon.
 ///
@@ -30,4 +36,14 @@ record StackParts(
         PeerPoolReports pools,
         Suspects suspects,
         EffectRouter.Watchers watchers,
-        Consumer<Throwable> onFault) {}
+        Consumer<Throwable> onFault) {
+    /// The life check, with the heartbeats of one generation; not started yet.
+    ///
+    /// @param core takes its verdicts
+    Lifecheck lifecheck(
+            WatchdogSettings settings, HeartbeatDialect dialect, Predicate<Event> core) {
+        return new Lifecheck(
+                LifecheckWiring.settingsOf(settings, options, dialect),
+                new LifecheckReports(core, suspects, pools));
+    }
+}

@@ -18,7 +18,6 @@ import org.pgwatchdog.wire.legacy.LegacyHeartbeatCodec;
 /// the status "down" is no sign of life, but the core is informed of it, as of every authentic heartbeat that is newer
 /// than the last one. Thread-safe.
 public final class LegacyHeartbeats implements HeartbeatDialect {
-    private static final long MICROS = 1_000_000;
 
     private final LegacyHeartbeatCodec codec;
     private final LegacyHeartbeatCodec codecWithoutKey =
@@ -50,8 +49,7 @@ public final class LegacyHeartbeats implements HeartbeatDialect {
 
     @Override
     public byte[] encode(String host, int pgpoolPort, long sendMicros) {
-        WallTime sent =
-                new WallTime((sendMicros / MICROS) & WallTime.FIELD_MAX, sendMicros % MICROS);
+        WallTime sent = LegacySendTimes.of(sendMicros);
         return codec.encode(new LegacyHeartbeat(host, pgpoolPort, sent, status));
     }
 
@@ -66,7 +64,7 @@ public final class LegacyHeartbeats implements HeartbeatDialect {
         return new Sign(
                 heartbeat.from(),
                 heartbeat.pgpoolPort(),
-                heartbeat.sent().seconds() * MICROS + heartbeat.sent().micros(),
+                heartbeat.sent().seconds() * LegacySendTimes.MICROS + heartbeat.sent().micros(),
                 heartbeat.status().code(),
                 heartbeat.status() != LegacyStatus.DOWN);
     }

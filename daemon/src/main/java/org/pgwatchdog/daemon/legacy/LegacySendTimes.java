@@ -8,8 +8,8 @@ import org.pgwatchdog.core.legacy.message.WallTime;
 
 /// Provides the send times of requests: the wall clock, but always later than the last value, so that no two requests
 /// have the same hash (protocol v3, 7.6). Thread-safe.
-final class LegacySendTimes {
-    private static final long MICROS = 1_000_000;
+public final class LegacySendTimes {
+    static final long MICROS = 1_000_000;
 
     /// How far send times may be ahead of the wall clock, because each must be later than the one before. If the clock
     /// is set back by more, the send times follow it.
@@ -31,10 +31,15 @@ final class LegacySendTimes {
 
     /// The current wall clock time.
     WallTime now() {
-        return of(ChronoUnit.MICROS.between(Instant.EPOCH, clock.instant()));
+        return of(clock.instant());
     }
 
-    private static WallTime of(long micros) {
+    /// A time as the packets carry it.
+    public static WallTime of(Instant time) {
+        return of(ChronoUnit.MICROS.between(Instant.EPOCH, time));
+    }
+
+    static WallTime of(long micros) {
         return new WallTime((micros / MICROS) & WallTime.FIELD_MAX, micros % MICROS);
     }
 }

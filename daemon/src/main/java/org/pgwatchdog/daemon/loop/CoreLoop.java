@@ -93,7 +93,7 @@ public final class CoreLoop<E, F> {
     ///
     /// @return false if the event was refused: the queue is full, or the loop has ended
     public boolean offer(E event) {
-        if (ended || (core.isForeign(event) && queue.size() >= FOREIGN_EVENTS_MAX)) {
+        if (ended || (core.isForeign().test(event) && queue.size() >= FOREIGN_EVENTS_MAX)) {
             return false;
         }
         if (queue.offer(new Happened<>(event))) {
@@ -112,6 +112,10 @@ public final class CoreLoop<E, F> {
             answer.completeExceptionally(new IllegalStateException("the core does not answer"));
         }
         return answer;
+    }
+
+    public FlightRecorder<E, F> recorder() {
+        return recorder;
     }
 
     /// The number of waiting events.
@@ -161,7 +165,7 @@ public final class CoreLoop<E, F> {
     }
 
     private void turn(DeadlineGuard guard) throws InterruptedException {
-        MonotonicTime deadline = core.deadline();
+        MonotonicTime deadline = core.watchdog().deadline();
         MonotonicTime now = clock.get();
         if (now.hasReached(deadline)) {
             guard.check(deadline);
@@ -187,7 +191,7 @@ public final class CoreLoop<E, F> {
         switch (item) {
             case Happened<E>(E event) -> step(clock.get(), event);
             case Asked<E>(CompletableFuture<ClusterSnapshot> answer) ->
-                    answer.complete(core.snapshot(clock.get()));
+                    answer.complete(core.snapshot().apply(clock.get()));
         }
     }
 
@@ -196,7 +200,7 @@ public final class CoreLoop<E, F> {
             return;
         }
         recorder.begin(now, event);
-        Step<E, F> step = new Step<>(now, event, core.step(now, event));
+        Step<E, F> step = new Step<>(now, event, core.watchdog().step(now, event));
         recorder.complete(step);
         route.carryOut(step);
     }

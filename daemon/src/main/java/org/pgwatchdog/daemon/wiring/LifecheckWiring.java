@@ -20,19 +20,10 @@ import org.pgwatchdog.lifecheck.LocalPgpoolSettings;
 import org.pgwatchdog.lifecheck.QuerySettings;
 import org.pgwatchdog.lifecheck.TrustedServerSettings;
 import org.pgwatchdog.session.PoolPassword;
-import org.pgwatchdog.wire.auth.PeerAuthentication;
-import org.pgwatchdog.wire.heartbeat.HeartbeatLayout;
 
 /// Gives the life check its part of the configuration.
 public final class LifecheckWiring {
     private LifecheckWiring() {}
-
-    /// Among nodes of 3.5 and later.
-    public static LifecheckSettings settingsOf(
-            WatchdogSettings all, RunOptions options, PeerAuthentication authentication) {
-        return settingsOf(
-                all, options, HeartbeatDialect.modern(authentication, HeartbeatLayout.HOST_254));
-    }
 
     /// Among nodes whose heartbeats are `dialect`.
     public static LifecheckSettings settingsOf(

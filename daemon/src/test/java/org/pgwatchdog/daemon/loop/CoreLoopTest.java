@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.core.StepwiseCore;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PeerMessage;
-import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.WatchdogState;
@@ -34,7 +34,16 @@ class CoreLoopTest {
     private final FlightRecorder<Event, Effect> recorder =
             new FlightRecorder<>(Samples.origin(0, 9000, 9001));
     private final CoreLoop<Event, Effect> loop =
-            new CoreLoop<>(core, ProcessClock.ofThisMachine(), recorder, routed::add, faults::add);
+            new CoreLoop<>(
+                    new Core<>(
+                            core,
+                            _ -> Samples.snapshot(WatchdogState.LEADER),
+                            new Event.DeadlineReached(),
+                            MESSAGE::equals),
+                    ProcessClock.ofThisMachine(),
+                    recorder,
+                    routed::add,
+                    faults::add);
 
     @AfterEach
     void end() throws InterruptedException {
@@ -161,7 +170,7 @@ class CoreLoopTest {
     }
 
     /// A core that asks for one connection at the start and otherwise does what the test says.
-    private static final class ScriptedCore implements Core<Event, Effect> {
+    private static final class ScriptedCore implements StepwiseCore<Event, Effect> {
         volatile MonotonicTime deadline = MonotonicTime.NEVER;
         volatile boolean keepDeadline;
         final CountDownLatch gate = new CountDownLatch(1);
@@ -199,21 +208,6 @@ class CoreLoopTest {
         @Override
         public MonotonicTime deadline() {
             return deadline;
-        }
-
-        @Override
-        public ClusterSnapshot snapshot(MonotonicTime now) {
-            return Samples.snapshot(WatchdogState.LEADER);
-        }
-
-        @Override
-        public Event deadlineReached() {
-            return new Event.DeadlineReached();
-        }
-
-        @Override
-        public boolean isForeign(Event event) {
-            return event.equals(MESSAGE);
         }
     }
 }
