@@ -17,26 +17,15 @@ import org.pgwatchdog.vip.ConfigProblem;
 
 /// Reloads the configuration: checks all of it first, then applies the changes that are possible at run time and
 /// reports those that need a restart. One reload at a time.
-final class ConfigReload {
+///
+/// @param current returns the settings in force
+/// @param take applies new settings
+record ConfigReload(
+        RunOptions options,
+        NoticeLog notices,
+        Supplier<WatchdogSettings> current,
+        BiConsumer<WatchdogSettings, VipWiring> take) {
     private static final String CODE = "RELOAD";
-
-    private final RunOptions options;
-    private final NoticeLog notices;
-    private final Supplier<WatchdogSettings> current;
-    private final BiConsumer<WatchdogSettings, VipWiring> take;
-
-    /// @param current returns the settings in force
-    /// @param take applies new settings
-    ConfigReload(
-            RunOptions options,
-            NoticeLog notices,
-            Supplier<WatchdogSettings> current,
-            BiConsumer<WatchdogSettings, VipWiring> take) {
-        this.options = options;
-        this.notices = notices;
-        this.current = current;
-        this.take = take;
-    }
 
     /// Reloads and returns a summary for the operator. Blocks while the files are read.
     synchronized ControlAnswer run() {

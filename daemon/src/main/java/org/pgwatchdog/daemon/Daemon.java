@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -17,6 +18,7 @@ import org.pgwatchdog.bridge.conf.Endpoint;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.event.Event;
+import org.pgwatchdog.core.event.NetworkCondition;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.DatabaseEventId;
 import org.pgwatchdog.core.model.Durations;
@@ -26,8 +28,10 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.bridge.BridgedPool;
 import org.pgwatchdog.daemon.bridge.FencedDatabases;
 import org.pgwatchdog.daemon.control.ControlAnswer;
+import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.control.ControlServer;
 import org.pgwatchdog.daemon.control.ControlSocketPath;
+import org.pgwatchdog.daemon.control.HookNotice;
 import org.pgwatchdog.daemon.explain.ExplanationCache;
 import org.pgwatchdog.daemon.http.HttpEndpoint;
 import org.pgwatchdog.daemon.http.LeaderPort;
@@ -38,18 +42,20 @@ import org.pgwatchdog.daemon.placement.LocalServers;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.reach.Suspects;
-import org.pgwatchdog.daemon.replication.ManagedReplication;
-import org.pgwatchdog.daemon.replication.ReplicationStatus;
+import org.pgwatchdog.daemon.replication.OrderJson;
 import org.pgwatchdog.daemon.restart.RestartMark;
 import org.pgwatchdog.daemon.restart.RestartNote;
+import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.Figures;
 import org.pgwatchdog.daemon.status.NoticeLog;
+import org.pgwatchdog.daemon.status.StatusDocument;
 import org.pgwatchdog.daemon.wiring.OwnAddress;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.daemon.wiring.VipGuards;
 import org.pgwatchdog.daemon.wiring.VipWiring;
 import org.pgwatchdog.database.PrimaryFence;
+import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.vip.InterfaceCondition;
 import org.pgwatchdog.vip.InterfaceMonitor;
 import org.pgwatchdog.vip.InterfaceReport;
@@ -113,7 +119,7 @@ public final class Daemon {
     /// @throws StartupFailure if the configuration cannot work
     public Daemon(RunOptions options, WatchdogSettings settings) throws StartupFailure {
         this.settings = settings;
-        this.nodeHistory = NodeHistory.of(settings, clock.get(), this::clusterNow, this::askPeer);
+        this.nodeHistory = new NodeHistory(settings, clock.get(), this::clusterNow, this::askPeer);
         this.notices = nodeHistory.notices();
         this.vip = VipWiring.of(settings);
         Duration escalationLimit =
@@ -132,7 +138,8 @@ public final class Daemon {
                         lease,
                         Optional.of(restartNote));
         this.suspects = new Suspects(this::clusterNow, notices, escalation::warmUp);
-        ControlHandler controlHandler = new ControlHandler(new OperatorCommands(this));
+        var commands = new OperatorCommands();
+        ControlHandler controlHandler = new ControlHandler(commands);
         this.bridge =
                 new NodeBridge(
                         settings,
@@ -143,12 +150,12 @@ public final class Daemon {
                                 this::clusterNow,
                                 clock,
                                 notices,
-                                new OperatorCommands(this),
+                                commands,
                                 this::peerOrders),
                         controlHandler);
         this.databases =
                 new FencedDatabases(
-                        serversToFence(settings), clock, event -> offer(event), bridge::serverDied);
+                        serversToFence(settings), clock, this::offer, bridge::serverDied);
         bridge.onPrimarySilent(databases::primarySilent);
         this.stack = stackFor(options, controlHandler);
         this.watches =
@@ -159,7 +166,19 @@ public final class Daemon {
                         peerReports,
                         controlHandler::handOver,
                         notices);
-        this.reports = reportsOf(options);
+        this.reports =
+                new NodeReports(
+                        options,
+                        () -> this.settings,
+                        stack,
+                        nodeHistory,
+                        figures,
+                        bridge,
+                        suspects,
+                        pools,
+                        watches,
+                        vip.method(),
+                        escalation);
         StatusPages pages =
                 new StatusPages(
                         reports::status,
@@ -183,11 +202,7 @@ public final class Daemon {
     }
 
     private static List<PrimaryFence.Server> serversToFence(WatchdogSettings settings) {
-        boolean wanted =
-                settings.bridge().primaryFencing()
-                        && settings.peers().protocol() == WatchdogSettings.Protocol.V4
-                        && settings.cluster().lease().isPresent();
-        if (!wanted) {
+        if (!settings.bridge().primaryFencing() || !hasLeases(settings)) {
             PrimaryFence.forget(settings.control().stateDirectory());
             return List.of();
         }
@@ -210,34 +225,16 @@ public final class Daemon {
         return servers;
     }
 
+    private static boolean hasLeases(WatchdogSettings settings) {
+        return settings.peers().protocol() == WatchdogSettings.Protocol.V4
+                && settings.cluster().lease().isPresent();
+    }
+
     private LeaderPort leaderPort(Endpoint at, HeldLease lease) {
         return new LeaderPort(
                 loops.operators(),
                 new InetSocketAddress(at.host(), at.port()),
                 () -> lease.get().isPresent() && escalation.isServing());
-    }
-
-    private NodeReports reportsOf(RunOptions options) {
-        return new NodeReports(
-                options,
-                () -> this.settings,
-                new NodeReports.Sources(
-                        stack,
-                        nodeHistory.takeovers(),
-                        figures,
-                        bridge::quarantined,
-                        bridge::lagBytes,
-                        () ->
-                                bridge.replication()
-                                        .map(ManagedReplication::status)
-                                        .orElse(ReplicationStatus.NONE),
-                        suspects,
-                        pools,
-                        nodeHistory::isStateKept,
-                        notices::problems,
-                        watches),
-                vip.method(),
-                escalation);
     }
 
     /// The path of the control socket for these settings.
@@ -306,10 +303,10 @@ public final class Daemon {
     ///
     /// @return how long it may stay here; zero if it is gone
     private Duration takeOnOrRemoveVip() throws StartupFailure {
-        boolean leased =
-                settings.peers().protocol() == WatchdogSettings.Protocol.V4
-                        && settings.cluster().lease().isPresent();
-        var inherited = new InheritedVip(vip, restartNote, leased, settings.vip().commandTimeout());
+
+        var inherited =
+                new InheritedVip(
+                        vip, restartNote, hasLeases(settings), settings.vip().commandTimeout());
         try {
             InheritedVip.Found found = inherited.find();
             nodeHistory.tell(found.removed());
@@ -383,7 +380,7 @@ public final class Daemon {
     }
 
     private void retire(VirtualIp former) {
-        watches.retire(former);
+        watches.drift().retire(former);
     }
 
     private ProtocolStack stackFor(RunOptions options, ControlHandler controlHandler)
@@ -432,28 +429,6 @@ public final class Daemon {
         return stack.offer(event);
     }
 
-    Duration recoveryTimeout() {
-        return settings.bridge().failover().recoveryTimeout();
-    }
-
-    Optional<String> unguardedPools() {
-        return settings.bridge().clusteringMode().isReplicatedByPgpool()
-                ? CoreAnswers.await(clusterNow()).flatMap(new UnguardedPools()::find)
-                : Optional.empty();
-    }
-
-    NodeHistory nodeHistory() {
-        return nodeHistory;
-    }
-
-    NodeReports reports() {
-        return reports;
-    }
-
-    NodeBridge bridge() {
-        return bridge;
-    }
-
     private EscalationRunner.Setup guarded(VipWiring wiring) {
         return new EscalationRunner.Setup(wiring, guards.of(wiring, this::addressMayLinger));
     }
@@ -482,7 +457,13 @@ public final class Daemon {
     private void networkChanged(InterfaceReport report) {
         boolean vipPresent = vip.local() ? report.vipPresent() : escalation.isHeld();
         LOG.debug("network: {}", report.detail());
-        offer(NetworkEvents.of(report, vipPresent));
+        NetworkCondition condition =
+                switch (report.condition()) {
+                    case USABLE -> NetworkCondition.USABLE;
+                    case NO_MONITORED_INTERFACE -> NetworkCondition.NO_MONITORED_INTERFACE;
+                    case NO_ADDRESS -> NetworkCondition.NO_ADDRESS;
+                };
+        offer(new Event.NetworkReported(condition, report.addressAdded(), vipPresent));
     }
 
     private void fault(Throwable fault) {
@@ -533,5 +514,77 @@ public final class Daemon {
     private ControlServer controlServer(WatchdogSettings all, ControlHandler controlHandler) {
         return new ControlServer(
                 loops.operators(), controlSocketOf(all), all.control().group(), controlHandler);
+    }
+
+    /// Carries out the commands of operators and of pgpool's hooks. It is made before the parts that it uses.
+    private final class OperatorCommands implements ControlHandler.Services, BridgedPool.Orders {
+        @Override
+        public CompletableFuture<String> statusJson() {
+            return reports.status().thenApply(StatusDocument::toJson);
+        }
+
+        @Override
+        public boolean offer(Event event) {
+            return stack.offer(event);
+        }
+
+        @Override
+        public Duration recoveryTimeout() {
+            return settings.bridge().failover().recoveryTimeout();
+        }
+
+        @Override
+        public Optional<String> unguardedPools() {
+            return settings.bridge().clusteringMode().isReplicatedByPgpool()
+                    ? CoreAnswers.await(clusterNow()).flatMap(UnguardedPools::find)
+                    : Optional.empty();
+        }
+
+        @Override
+        public EventHistory history() {
+            return nodeHistory.history();
+        }
+
+        @Override
+        public CompletionStage<ControlAnswer> backendErrors() {
+            return nodeHistory.backendErrors().collect();
+        }
+
+        @Override
+        public ControlAnswer explain(ControlRequest.Explain request) {
+            return nodeHistory.explain(request);
+        }
+
+        @Override
+        public ControlAnswer examine(ControlRequest.Doctor request) {
+            return reports.examine(request);
+        }
+
+        @Override
+        public ControlAnswer database(Order order) {
+            return bridge.replication()
+                    .map(managed -> ControlAnswer.of(OrderJson.of(managed.carryOut(order))))
+                    .orElseGet(() -> ControlAnswer.done("manage_replication is off"));
+        }
+
+        @Override
+        public ControlAnswer reload() {
+            return reload.run();
+        }
+
+        @Override
+        public ControlAnswer dump() {
+            return reports.dump();
+        }
+
+        @Override
+        public void stop(String reason) {
+            Daemon.this.stop(reason);
+        }
+
+        @Override
+        public CompletionStage<ControlAnswer> notice(HookNotice notice) {
+            return bridge.notice(notice);
+        }
     }
 }

@@ -15,19 +15,9 @@ import org.pgwatchdog.vip.LeftOvers;
 
 /// What a process that starts does with the virtual IP that the last one has left on this host: keeps it after a restart
 /// of the leader, and removes it otherwise.
-final class InheritedVip {
-    private final VipWiring vip;
-    private final RestartNote note;
-    private final boolean leased;
-    private final Duration limit;
-
-    /// @param leased whether this node has leases; without them it cannot keep the address
-    InheritedVip(VipWiring vip, RestartNote note, boolean leased, Duration limit) {
-        this.vip = vip;
-        this.note = note;
-        this.leased = leased;
-        this.limit = limit;
-    }
+///
+/// @param leased whether this node has leases; without them it cannot keep the address
+record InheritedVip(VipWiring vip, RestartNote note, boolean leased, Duration limit) {
 
     /// @param rest how long the address may stay here unless it is raised again; zero if it is gone
     /// @param removed what was removed

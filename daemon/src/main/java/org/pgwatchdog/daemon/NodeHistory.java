@@ -40,7 +40,7 @@ final class NodeHistory implements AutoCloseable {
     /// @param begin when the node started
     /// @param cluster returns the core's snapshot, which names the peers to ask
     /// @param peers sends questions to the peers
-    static NodeHistory of(
+    NodeHistory(
             WatchdogSettings settings,
             MonotonicTime begin,
             Supplier<CompletableFuture<ClusterSnapshot>> cluster,
@@ -49,16 +49,7 @@ final class NodeHistory implements AutoCloseable {
                 EventStore.fileOf(
                         settings.control().stateDirectory(),
                         settings.cluster().localAddress().wdPort());
-        return new NodeHistory(file, begin, cluster, peers, EventCommand.of(settings));
-    }
-
-    private NodeHistory(
-            Path file,
-            MonotonicTime begin,
-            Supplier<CompletableFuture<ClusterSnapshot>> cluster,
-            TakeoverReport.Peers peers,
-            EventCommand command) {
-        this.command = command;
+        this.command = EventCommand.of(settings);
         this.takeovers = new TakeoverLog(wall, begin, history::add);
         this.store =
                 new EventStore(file, problem -> notices.tell("HISTORY", NoticeLevel.WARN, problem));

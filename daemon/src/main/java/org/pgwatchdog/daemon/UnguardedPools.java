@@ -3,7 +3,6 @@ package org.pgwatchdog.daemon;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeAddress;
@@ -16,23 +15,14 @@ import org.pgwatchdog.lifecheck.probe.ProbeOutcome;
 final class UnguardedPools {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
 
-    private final Predicate<NodeAddress> answers;
-
-    UnguardedPools() {
-        this(node -> new GreetingProbe(ANSWER_MAX).ask(node) instanceof ProbeOutcome.Answered);
-    }
-
-    /// @param answers whether the pgpool of a node answers clients
-    UnguardedPools(Predicate<NodeAddress> answers) {
-        this.answers = answers;
-    }
+    private UnguardedPools() {}
 
     /// What is wrong and what to do, in one line; empty if there is none. Blocks for two seconds per silent host.
-    Optional<String> find(ClusterSnapshot now) {
+    static Optional<String> find(ClusterSnapshot now) {
         List<NodeSnapshot> found =
                 now.nodes().stream()
                         .filter(node -> !node.id().equals(now.local()) && !node.state().isActive())
-                        .filter(node -> answers.test(node.address()))
+                        .filter(node -> answersClients(node.address()))
                         .toList();
         if (found.isEmpty()) {
             return Optional.empty();
@@ -46,5 +36,9 @@ final class UnguardedPools {
                         + names
                         + ", where no watchdog could hold them back; start the watchdog there, or stop that"
                         + " pgpool");
+    }
+
+    private static boolean answersClients(NodeAddress node) {
+        return new GreetingProbe(ANSWER_MAX).ask(node) instanceof ProbeOutcome.Answered;
     }
 }

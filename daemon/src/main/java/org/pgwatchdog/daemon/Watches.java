@@ -1,7 +1,5 @@
 package org.pgwatchdog.daemon;
 
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -16,12 +14,8 @@ import org.pgwatchdog.daemon.placement.PrimaryFollower;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.reach.Reachability;
 import org.pgwatchdog.daemon.reach.WatchedNode;
-import org.pgwatchdog.daemon.status.MonitorReport;
 import org.pgwatchdog.daemon.status.NoticeLog;
-import org.pgwatchdog.daemon.status.ReachReport;
-import org.pgwatchdog.daemon.status.ReadinessReport;
 import org.pgwatchdog.daemon.wiring.AwsWiring;
-import org.pgwatchdog.vip.VirtualIp;
 
 /// The monitors of a node, besides those of its peers: whether the virtual IP leads here ([DriftWatch]), what this host
 /// can reach ([Reachability]), whether the host is about to end ([HostWatch]), and on whose host the primary runs
@@ -97,27 +91,12 @@ final class Watches implements AutoCloseable {
         primary.use(next);
     }
 
-    /// Marks this virtual IP as no longer in use. It is closed when no monitor uses it any more.
-    void retire(VirtualIp former) {
-        drift.retire(former);
+    DriftWatch drift() {
+        return drift;
     }
 
-    List<MonitorReport> monitors() {
-        return drift.monitors();
-    }
-
-    /// Whether each method could raise the virtual IP on this host.
-    List<ReadinessReport> readiness() {
-        return drift.readiness();
-    }
-
-    /// The number of successful repairs of the virtual IP since the start, by method.
-    Map<String, Long> repairs() {
-        return drift.repairs();
-    }
-
-    ReachReport reach() {
-        return reachability.view();
+    Reachability reachability() {
+        return reachability;
     }
 
     @Override
