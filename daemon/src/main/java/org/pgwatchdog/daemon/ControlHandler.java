@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.RecoveryPhase;
 import org.pgwatchdog.core.model.NodeId;
@@ -188,13 +189,7 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
             return CompletableFuture.completedFuture(
                     ControlAnswer.failed("the node is ending or overloaded"));
         }
-        return answer.completeOnTimeout(
-                        ControlAnswer.failed(
-                                "not finished after "
-                                        + limit.toSeconds()
-                                        + " s; see pgwatchdog status and events"),
-                        limit.toMillis(),
-                        TimeUnit.MILLISECONDS)
+        return within(limit, answer, "see pgwatchdog status and events")
                 .whenComplete((_, _) -> waiting.remove(client));
     }
 
@@ -207,17 +202,18 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
                                     + " reports of pgpool are waiting already; see pgwatchdog events"));
         }
         // A copy, because the time-out must not complete the original.
-        return services.notice(notice)
-                .thenApply(Function.identity())
-                .toCompletableFuture()
-                .completeOnTimeout(
-                        ControlAnswer.failed(
-                                "not finished after "
-                                        + ControlLimits.NOTICE_TIMEOUT.toSeconds()
-                                        + " s; it continues, see pgwatchdog events"),
-                        ControlLimits.NOTICE_TIMEOUT.toMillis(),
-                        TimeUnit.MILLISECONDS)
+        CompletableFuture<ControlAnswer> answer =
+                services.notice(notice).thenApply(Function.identity()).toCompletableFuture();
+        return within(ControlLimits.NOTICE_TIMEOUT, answer, "it continues, see pgwatchdog events")
                 .whenComplete((_, _) -> noticesWaiting.decrementAndGet());
+    }
+
+    /// Completes the answer with a failure if it is late.
+    private static CompletableFuture<ControlAnswer> within(
+            Duration limit, CompletableFuture<ControlAnswer> answer, String advice) {
+        String late = "not finished after " + limit.toSeconds() + " s; " + advice;
+        return answer.completeOnTimeout(
+                ControlAnswer.failed(late), limit.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /// The newest events that fit into one answer, oldest first.
@@ -237,8 +233,7 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
         return all;
     }
 
-    private static CompletionStage<ControlAnswer> onVirtualThread(
-            java.util.function.Supplier<ControlAnswer> work) {
+    private static CompletionStage<ControlAnswer> onVirtualThread(Supplier<ControlAnswer> work) {
         CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
         Thread.ofVirtual()
                 .name("operator")

@@ -24,11 +24,6 @@ final class HeldLease implements Supplier<Optional<VipLease>> {
         this.clock = clock;
     }
 
-    /// A permission that never ends, for configurations without leases.
-    static HeldLease unlimited() {
-        return new HeldLease(Optional.empty(), () -> MonotonicTime.ZERO);
-    }
-
     void renew(MonotonicTime until, long term) {
         hold = new Hold(until, term);
     }

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.daemon.service.SystemdNotifier;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.slf4j.Logger;
@@ -25,7 +24,7 @@ final class PatientStart {
     private final Node node;
     private final SystemdNotifier systemd;
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private volatile @Nullable Daemon current;
+    private volatile Optional<Daemon> current = Optional.empty();
     private String lastReason = "";
     private long lastTold;
 
@@ -45,13 +44,13 @@ final class PatientStart {
     Optional<Daemon> start() throws StartupFailure, InterruptedException {
         while (stopped.getCount() > 0) {
             Daemon daemon = node.create();
-            current = daemon;
+            current = Optional.of(daemon);
             try {
                 daemon.start();
                 return Optional.of(daemon);
             } catch (StartupFailure failure) {
                 daemon.await();
-                current = null;
+                current = Optional.empty();
                 if (!failure.mayPass() || !systemd.isPresent()) {
                     throw failure;
                 }
@@ -77,23 +76,14 @@ final class PatientStart {
     /// Stops the daemon in order, or the attempts to start it.
     void stop(String reason) {
         stopped.countDown();
-        Daemon daemon = current;
-        if (daemon != null) {
-            daemon.stop(reason);
-        }
+        current.ifPresent(daemon -> daemon.stop(reason));
     }
 
     void reload() {
-        Daemon daemon = current;
-        if (daemon != null) {
-            daemon.reload();
-        }
+        current.ifPresent(Daemon::reload);
     }
 
     void releaseNow() {
-        Daemon daemon = current;
-        if (daemon != null) {
-            daemon.releaseNow();
-        }
+        current.ifPresent(Daemon::releaseNow);
     }
 }

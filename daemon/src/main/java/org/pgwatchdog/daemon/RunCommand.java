@@ -21,6 +21,7 @@ import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.daemon.wiring.UserFiles;
 import org.pgwatchdog.session.HostNames;
 import org.pgwatchdog.vip.SystemCalls;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// `pgwatchdog run`: the daemon in the foreground.
@@ -85,10 +86,9 @@ final class RunCommand {
                 LogSetup.start(
                         settings.log().format() == WatchdogSettings.LogFormat.JSON,
                         settings.log().level().name());
-                warnings.forEach(one -> LoggerFactory.getLogger(RunCommand.class).warn("{}", one));
-                OpenCluster.warning(settings)
-                        .ifPresent(
-                                one -> LoggerFactory.getLogger(RunCommand.class).warn("{}", one));
+                Logger log = LoggerFactory.getLogger(RunCommand.class);
+                warnings.forEach(one -> log.warn("{}", one));
+                OpenCluster.warning(settings).ifPresent(one -> log.warn("{}", one));
                 yield serve(() -> new Daemon(options, settings), out);
             }
         };

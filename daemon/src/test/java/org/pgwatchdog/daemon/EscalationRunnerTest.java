@@ -279,7 +279,7 @@ class EscalationRunnerTest {
 
     private EscalationRunner runnerOf(EscalationRunner.Setup setup) {
         return new EscalationRunner(
-                setup, LIMIT, events::add, retired::add, HeldLease.unlimited(), Optional.empty());
+                setup, LIMIT, events::add, retired::add, Setups.unlimitedLease(), Optional.empty());
     }
 
     private record NotedGuard(List<String> calls) implements Guard {

@@ -34,6 +34,6 @@ class HeldLeaseTest {
 
     @Test
     void withoutLeasesNothingEndsAndThereIsNoTerm() {
-        assertThat(HeldLease.unlimited().get()).contains(VipLease.UNLIMITED);
+        assertThat(Setups.unlimitedLease().get()).contains(VipLease.UNLIMITED);
     }
 }

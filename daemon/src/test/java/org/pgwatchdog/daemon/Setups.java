@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.command.CommandRunner;
+import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.wiring.RunningGuards;
 import org.pgwatchdog.daemon.wiring.VipWiring;
 import org.pgwatchdog.vip.EscalationCommand;
@@ -20,5 +21,10 @@ final class Setups {
                 new EscalationSequence(none, none, vip, Optional.empty(), Duration.ofSeconds(1));
         return new EscalationRunner.Setup(
                 new VipWiring(sequence, "test", List.of()), new RunningGuards(List.of(guards)));
+    }
+
+    /// A permission that never ends, as without leases.
+    static HeldLease unlimitedLease() {
+        return new HeldLease(Optional.empty(), () -> MonotonicTime.ZERO);
     }
 }

@@ -160,7 +160,7 @@ class StaleLeaderTest {
                             LIMIT,
                             _ -> {},
                             _ -> {},
-                            HeldLease.unlimited(),
+                            Setups.unlimitedLease(),
                             Optional.empty());
             this.watch = new DriftWatch(this, new NoticeLog(new EventHistory(Clock.systemUTC())));
             watch.start();

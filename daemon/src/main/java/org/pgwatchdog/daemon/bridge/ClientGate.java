@@ -174,7 +174,7 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
                             + " is not set here; set it, or stop the pgpool of this node and"
                             + " pgwatchdog for the time of the recovery");
         }
-        long end = System.nanoTime() + door.patience().toNanos();
+        var time = new TimeLimit(door.patience());
         open = false;
         CommandLine command = CommandLine.shell(BEGIN, door.commands().recoveryBegin());
         Duration limit = door.commands().timeout();
@@ -183,7 +183,7 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
         if (!shut.succeeded()) {
             return refuse(CommandRunner.describe(command, shut));
         }
-        Optional<String> stay = clients.flatMap(count -> waitForClients(count, order, end));
+        Optional<String> stay = clients.flatMap(count -> waitForClients(count, order, time));
         if (stay.isPresent()) {
             return refuse(stay.get());
         }
@@ -196,10 +196,10 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
 
     /// Waits until no client is left. Returns what prevented that, or empty.
     private Optional<String> waitForClients(
-            Supplier<PcpOutcome<Integer>> count, long order, long end) {
+            Supplier<PcpOutcome<Integer>> count, long order, TimeLimit time) {
         int empty = 0;
         String last = "";
-        while (orders.get() == order && System.nanoTime() - end < 0) {
+        while (orders.get() == order && !time.spent()) {
             PcpOutcome<Integer> outcome = count.get();
             boolean none =
                     outcome.equals(new PcpOutcome.Done<>(0))

@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.core.model.MonotonicTime;
 
 /// Keeps the last steps of a core in memory and writes them to a dump.
@@ -147,10 +148,10 @@ public final class FlightRecorder<E, F> {
     /// Waits for the end of the current step, because a step without effects would look like one in which the core
     /// failed. If the step does not end in time, the core is stuck, and the step is written without effects.
     private synchronized void awaitEndOfStep() {
-        long end = System.nanoTime() + patience.toNanos();
+        var time = new TimeLimit(patience);
         try {
-            while (open != null && !failed && System.nanoTime() - end < 0) {
-                TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+            while (open != null && !failed && !time.spent()) {
+                TimeUnit.NANOSECONDS.timedWait(this, time.remaining().toNanos());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

@@ -6,6 +6,7 @@ import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.WatchdogState;
+import org.pgwatchdog.daemon.logging.RepeatLimit;
 import org.pgwatchdog.vip.VipOutcome;
 
 /// Drops the virtual IP from this host if somebody else has put it there while another node leads: a person in an
@@ -22,9 +23,8 @@ final class StrayAddress {
     private static final Duration TOLD_AGAIN_AFTER = Duration.ofMinutes(5);
 
     private final WatchedNode node;
+    private final RepeatLimit repeats = new RepeatLimit(1, TOLD_AGAIN_AFTER);
     private int seen;
-    private long toldAt;
-    private boolean told;
 
     StrayAddress(WatchedNode node) {
         this.node = node;
@@ -52,16 +52,11 @@ final class StrayAddress {
     }
 
     private void tell(VipOutcome outcome, String leader) {
-        long now = System.nanoTime();
+
         boolean goneMeanwhile = outcome.succeeded() && outcome.detail().isEmpty();
-        if (goneMeanwhile) {
+        if (goneMeanwhile || repeats.admit("stray").isEmpty()) {
             return;
         }
-        if (told && now - toldAt < TOLD_AGAIN_AFTER.toNanos()) {
-            return;
-        }
-        told = true;
-        toldAt = now;
         node.notices()
                 .tell(
                         "VIP_STRAY",
