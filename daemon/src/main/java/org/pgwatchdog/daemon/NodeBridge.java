@@ -17,7 +17,6 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlServer;
 import org.pgwatchdog.daemon.control.HookNotice;
 import org.pgwatchdog.daemon.control.NotifySpool;
-import org.pgwatchdog.daemon.placement.SilentHosts;
 import org.pgwatchdog.daemon.replication.ManagedReplication;
 import org.pgwatchdog.daemon.wiring.LifecheckWiring;
 import org.pgwatchdog.daemon.wiring.RunOptions;
@@ -28,7 +27,7 @@ final class NodeBridge implements AutoCloseable {
     private final Optional<BridgedPool> pool;
     private final Optional<PatientPort> tools;
     private final Optional<NotifySpool> spool;
-    private final Optional<SilentHosts> silentHosts;
+
     private final LocalPool effects;
     private final ClientGate gate;
 
@@ -45,11 +44,7 @@ final class NodeBridge implements AutoCloseable {
         gate = ClientGate.of(settings, secrets, node, local::isStopped);
         pool = off ? Optional.empty() : Optional.of(new BridgedPool(settings, secrets, node));
         tools = pool.map(one -> new PatientPort("its pcp tools", one::open, node.notices()));
-        silentHosts =
-                pool.map(
-                        one -> new SilentHosts(settings, node.snapshot(), new SilenceReports(one)));
-        pool.ifPresent(
-                one -> silentHosts.ifPresent(hosts -> one.onVotesWanted(hosts::lookEverywhere)));
+
         spool =
                 settings.bridge().mode() == BridgeSettings.Mode.RELAY
                         ? Optional.of(
@@ -60,18 +55,6 @@ final class NodeBridge implements AutoCloseable {
                         : Optional.empty();
         effects =
                 pool.<LocalPool>map(one -> one).orElseGet(() -> new UnbridgedPool(node.notices()));
-    }
-
-    private record SilenceReports(BridgedPool pool) implements SilentHosts.Listener {
-        @Override
-        public void hostSilent(int backend) {
-            pool.hostSilent(backend);
-        }
-
-        @Override
-        public void refused(int backend) {
-            pool.serverDied(backend, "PostgreSQL refuses connections");
-        }
     }
 
     /// PostgreSQL on this host has ended, and nobody has stopped it.
@@ -118,7 +101,7 @@ final class NodeBridge implements AutoCloseable {
     void start() {
         pool.ifPresent(BridgedPool::start);
         spool.ifPresent(NotifySpool::start);
-        silentHosts.ifPresent(SilentHosts::start);
+        pool.ifPresent(one -> one.silentHosts().start());
     }
 
     /// Passes on a report from the local pgpool's hook. The answer comes when the cluster has handled it.
@@ -148,7 +131,7 @@ final class NodeBridge implements AutoCloseable {
 
     @Override
     public void close() {
-        silentHosts.ifPresent(SilentHosts::close);
+        pool.ifPresent(one -> one.silentHosts().close());
         spool.ifPresent(NotifySpool::close);
         tools.ifPresent(PatientPort::close);
         pool.ifPresent(BridgedPool::close);

@@ -2,7 +2,6 @@ package org.pgwatchdog.daemon.bridge;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,8 +22,6 @@ import org.pgwatchdog.bridge.health.Login;
 import org.pgwatchdog.bridge.health.RoleSurvey;
 import org.pgwatchdog.bridge.hook.HookRunner;
 import org.pgwatchdog.bridge.pcp.PcpClient;
-import org.pgwatchdog.bridge.pcp.PcpPassfile;
-import org.pgwatchdog.bridge.pcp.PcpTarget;
 import org.pgwatchdog.bridge.pool.BridgeLimits;
 import org.pgwatchdog.bridge.pool.HookAccess;
 import org.pgwatchdog.bridge.pool.PoolAccess;
@@ -106,12 +103,8 @@ final class BridgeParts {
         if (!reachesPool()) {
             return Optional.empty();
         }
-        Path passfile = bridge.pcpPassfile().orElse(secrets.pcpPassfile());
         return Optional.of(
-                new PcpClient(
-                        new PcpTarget(bridge.pcp().host(), bridge.pcp().port(), bridge.pcpUser()),
-                        new PcpPassfile(passfile),
-                        BridgeLimits.CHANGE_MAX));
+                LifecheckWiring.pcpOf(bridge, secrets.pcpPassfile(), BridgeLimits.CHANGE_MAX));
     }
 
     private PoolTraces traces() {

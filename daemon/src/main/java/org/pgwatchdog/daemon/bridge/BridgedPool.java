@@ -34,13 +34,14 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.PoolRole;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.peer.PeerOrders;
+import org.pgwatchdog.daemon.placement.SilentHosts;
 import org.pgwatchdog.daemon.replication.ManagedReplication;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.wire.pcp.PcpNode;
 
 /// The local pgpool of a node with an active bridge. It passes the core's effects to the bridge. The methods of
 /// [LocalPool] are called on the core's thread and never block.
-public final class BridgedPool implements LocalPool, AutoCloseable {
+public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoCloseable {
     /// How long clients wait for the successor of a dead primary, instead of being refused.
     private static final Duration FAILOVER_HOLD = Duration.ofSeconds(2);
 
@@ -54,7 +55,7 @@ public final class BridgedPool implements LocalPool, AutoCloseable {
     private final Optional<ManagedReplication> replication;
     private final boolean looks;
 
-    private volatile Runnable votesWanted = () -> {};
+    private final SilentHosts silentHosts;
     private volatile Runnable primarySilent = () -> {};
 
     /// What the bridge needs from its node.
@@ -93,7 +94,7 @@ public final class BridgedPool implements LocalPool, AutoCloseable {
                 new PoolBridge(
                         parts.engine(),
                         new PoolBridge.Accesses(pool, databases, call -> runHook(hooks, call)),
-                        new CoreLink(node.core(), node.notices(), ledger, node.commandsRan()),
+                        new CoreLink(node, ledger),
                         node.clock(),
                         settings.bridge().pollInterval());
         this.replication =
@@ -108,6 +109,7 @@ public final class BridgedPool implements LocalPool, AutoCloseable {
                                         clients))
                         : Optional.empty();
         this.orders = new PoolOrders(parts.pcp(), node.notices(), node.orders());
+        this.silentHosts = new SilentHosts(settings, node.snapshot(), this);
         this.pcpServer =
                 settings.bridge()
                         .pcpListen()
@@ -118,10 +120,9 @@ public final class BridgedPool implements LocalPool, AutoCloseable {
                                         new PcpService(
                                                 settings.bridge(),
                                                 bridge,
-                                                new PcpService.Sources(
-                                                        ledger,
-                                                        databases,
-                                                        new PoolNodes(parts.pcp())),
+                                                ledger,
+                                                databases,
+                                                new PoolNodes(parts.pcp()),
                                                 node.snapshot()),
                                         () -> toolsOf(pool)));
     }
@@ -188,6 +189,7 @@ public final class BridgedPool implements LocalPool, AutoCloseable {
     }
 
     /// The host of a backend is gone: neither its watchdog nor PostgreSQL answers.
+    @Override
     public void hostSilent(int backend) {
         if (ledger.isPrimary(backend)) {
             primarySilent.run();
@@ -195,14 +197,19 @@ public final class BridgedPool implements LocalPool, AutoCloseable {
         bridge.offer(new BridgeEvent.HostSilent(backend));
     }
 
+    @Override
+    public void refused(int backend) {
+        serverDied(backend, "PostgreSQL refuses connections");
+    }
+
     /// Has a listener called when the primary's host is found silent, before this node votes against the primary.
     public void onPrimarySilent(Runnable listener) {
         primarySilent = listener;
     }
 
-    /// Has a listener called when the leader asks all nodes what they know of a backend that may have failed.
-    public void onVotesWanted(Runnable listener) {
-        votesWanted = listener;
+    /// Finds backends whose host is gone. The caller starts and closes it.
+    public SilentHosts silentHosts() {
+        return silentHosts;
     }
 
     /// How many bytes of the primary's log a backend has not replayed, from the last replication check.
@@ -246,7 +253,8 @@ public final class BridgedPool implements LocalPool, AutoCloseable {
 
     @Override
     public void resubmitQuarantined() {
-        votesWanted.run();
+        // The leader asks all nodes what they know of a backend that may have failed.
+        silentHosts.lookEverywhere();
         bridge.offer(new BridgeEvent.ResubmitQuarantined());
     }
 

@@ -1,8 +1,6 @@
 package org.pgwatchdog.daemon.bridge;
 
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.pgwatchdog.bridge.pool.ClusterLink;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.event.Event;
@@ -10,28 +8,11 @@ import org.pgwatchdog.core.message.ClusterCommand;
 import org.pgwatchdog.core.message.IpcRequest;
 import org.pgwatchdog.core.model.DatabaseEventId;
 import org.pgwatchdog.daemon.status.HistoryEntry;
-import org.pgwatchdog.daemon.status.NoticeLog;
 
 /// Connects the bridge to this node's core.
-final class CoreLink implements ClusterLink {
+record CoreLink(BridgedPool.Node node, BackendLedger ledger) implements ClusterLink {
     /// The client number of the bridge in requests to the core. The reply is ignored.
     private static final long NO_CLIENT = -1;
-
-    private final Predicate<Event> core;
-    private final NoticeLog notices;
-    private final BackendLedger ledger;
-    private final Consumer<DatabaseEventId> commandsRan;
-
-    CoreLink(
-            Predicate<Event> core,
-            NoticeLog notices,
-            BackendLedger ledger,
-            Consumer<DatabaseEventId> commandsRan) {
-        this.commandsRan = commandsRan;
-        this.core = core;
-        this.notices = notices;
-        this.ledger = ledger;
-    }
 
     @Override
     public boolean offer(Event event) {
@@ -45,7 +26,7 @@ final class CoreLink implements ClusterLink {
                 // Other events do not change the displayed data.
             }
         }
-        return core.test(event);
+        return node.core().test(event);
     }
 
     @Override
@@ -57,16 +38,18 @@ final class CoreLink implements ClusterLink {
                                 new ClusterCommand.Argument("StandbyLockType", "1"),
                                 new ClusterCommand.Argument(
                                         "LockingOperation", acquire ? "acquire" : "release")));
-        var _ = core.test(new Event.IpcRequested(NO_CLIENT, new IpcRequest.Command(command)));
+        var _ =
+                node.core()
+                        .test(new Event.IpcRequested(NO_CLIENT, new IpcRequest.Command(command)));
     }
 
     @Override
     public void commandsRan(DatabaseEventId id) {
-        commandsRan.accept(id);
+        node.commandsRan().accept(id);
     }
 
     @Override
     public void tell(NoticeLevel level, String text) {
-        notices.tell(HistoryEntry.BRIDGE, level, text);
+        node.notices().tell(HistoryEntry.BRIDGE, level, text);
     }
 }

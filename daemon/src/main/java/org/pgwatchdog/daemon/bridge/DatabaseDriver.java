@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -60,9 +61,10 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
     private final ReplicationCheck.Settings replication;
     private final Map<Integer, BackendHealth> health = new ConcurrentHashMap<>();
     private final Map<Integer, BackendReplication> followers = new ConcurrentHashMap<>();
-    private Optional<HealthCheck> healthCheck = Optional.empty();
-    private Optional<ReplicationCheck> replicationCheck = Optional.empty();
-    private Optional<OldPoolChecks> oldPoolChecks = Optional.empty();
+
+    /// Each ends a check that was started.
+    private final List<Runnable> stops = new CopyOnWriteArrayList<>();
+
     private volatile Optional<ToIntFunction<List<Integer>>> comparison = Optional.empty();
 
     /// Secret files outside the configuration.
@@ -97,7 +99,7 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
         if (managed) {
             HealthCheck check =
                     new HealthCheck(targets, ledger::isWatched, new HealthEvents(listener));
-            healthCheck = Optional.of(check);
+            stops.add(check::close);
             check.start();
             ReplicationCheck followersCheck =
                     new ReplicationCheck(
@@ -105,7 +107,7 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
                             replication,
                             ledger::isAttached,
                             report -> heard(report, listener));
-            replicationCheck = Optional.of(followersCheck);
+            stops.add(followersCheck::close);
             followersCheck.start();
         } else {
             OldPoolChecks checks =
@@ -113,7 +115,7 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
                             targets,
                             id -> !poolTellsReasons.getAsBoolean() && ledger.isWatched(id),
                             listener);
-            oldPoolChecks = Optional.of(checks);
+            stops.add(checks::close);
             checks.start();
         }
         Thread.ofVirtual().name("jdbc-warm-up").start(this::warmUp);
@@ -186,8 +188,7 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
     }
 
     private Answer ask(BiFunction<BackendTarget, Duration, ProbeOutcome> by, int backend) {
-        Optional<BackendTarget> target =
-                targets.stream().filter(one -> one.id() == backend).findFirst();
+        Optional<BackendTarget> target = targetOf(backend);
         if (target.isEmpty()) {
             return new Answer(false, "backend " + backend + " is not configured");
         }
@@ -212,8 +213,8 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
     @Override
     public List<BackendRole> survey(List<Integer> backends) {
         List<BackendTarget> asked = targetsOf(backends);
-        int size = targets.stream().mapToInt(BackendTarget::id).max().orElse(-1) + 1;
-        List<BackendRole> roles = new ArrayList<>(Collections.nCopies(size, BackendRole.UNKNOWN));
+
+        List<BackendRole> roles = oneForEachId(BackendRole.UNKNOWN);
         List<BackendSighting> sightings = survey.survey(asked, LIMIT);
         for (BackendSighting sighting : sightings) {
             // The backend may have been detached meanwhile.
@@ -228,15 +229,14 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
 
     @Override
     public List<Following> following(int primary, List<Integer> backends) {
-        Optional<BackendTarget> known =
-                targets.stream().filter(one -> one.id() == primary).findFirst();
+        Optional<BackendTarget> known = targetOf(primary);
         if (known.isEmpty()) {
             return List.of();
         }
         List<BackendTarget> asked = targetsOf(backends);
         List<Following> seen = survey.following(known.get(), asked, LIMIT);
-        int size = targets.stream().mapToInt(BackendTarget::id).max().orElse(-1) + 1;
-        List<Following> answers = new ArrayList<>(Collections.nCopies(size, Following.UNKNOWN));
+
+        List<Following> answers = oneForEachId(Following.UNKNOWN);
         for (int index = 0; index < asked.size(); index++) {
             answers.set(asked.get(index).id(), seen.get(index));
         }
@@ -265,6 +265,16 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
         comparison = Optional.of(faster);
     }
 
+    /// A list that has a place for the id of each backend.
+    private <T> List<T> oneForEachId(T unknown) {
+        int size = targets.stream().mapToInt(BackendTarget::id).max().orElse(-1) + 1;
+        return new ArrayList<>(Collections.nCopies(size, unknown));
+    }
+
+    private Optional<BackendTarget> targetOf(int backend) {
+        return targets.stream().filter(one -> one.id() == backend).findFirst();
+    }
+
     private List<BackendTarget> targetsOf(List<Integer> backends) {
         return targets.stream().filter(one -> backends.contains(one.id())).toList();
     }
@@ -281,9 +291,7 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
 
     @Override
     public void close() {
-        healthCheck.ifPresent(HealthCheck::close);
-        replicationCheck.ifPresent(ReplicationCheck::close);
-        oldPoolChecks.ifPresent(OldPoolChecks::close);
+        stops.forEach(Runnable::run);
         probe.close();
         secondProbe.close();
         survey.close();

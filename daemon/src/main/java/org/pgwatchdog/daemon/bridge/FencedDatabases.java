@@ -21,7 +21,7 @@ import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PrimaryRole;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.loop.Driver;
-import org.pgwatchdog.daemon.wiring.PrimaryGuard;
+import org.pgwatchdog.daemon.service.FenceDropIn;
 import org.pgwatchdog.daemon.wiring.VipGuards;
 import org.pgwatchdog.database.Outcome;
 import org.pgwatchdog.database.PrimaryFence;
@@ -87,7 +87,7 @@ public final class FencedDatabases
             PrimaryFence started = PrimaryFence.start(servers, stateDirectory, this);
             synchronized (this) {
                 fence = started;
-                guard = PrimaryGuard.start(started, VipGuards.ofThisProcess());
+                guard = startGuard(started);
             }
             if (!looked.await(FIRST_LOOK_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.warn("still checking which databases of this host are primaries");
@@ -100,6 +100,21 @@ public final class FencedDatabases
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// Has systemd guard the primary, as it guards the virtual IP: then it is suspended in time even if all processes of this
+    /// service are killed. The guard acts when this process ends. Empty if systemd runs no guards for this process.
+    private static Optional<ServiceGuard> startGuard(PrimaryFence fence) {
+        Optional<Path> socket = VipGuards.ofThisProcess().service();
+        Path script = FenceDropIn.script();
+        if (socket.isEmpty() || !Files.exists(script)) {
+            return Optional.empty();
+        }
+        ServiceGuard guard =
+                ServiceGuard.start(
+                        socket.get(), Optional.empty(), fence.guardCommand(script), _ -> {});
+        guard.arm();
+        return Optional.of(guard);
     }
 
     /// Tells the core which databases this node guards.

@@ -22,33 +22,19 @@ import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.wire.pcp.PcpNode;
 
 /// Shows the cluster's backend status to the stock PCP tools and carries out their commands. Thread-safe.
-final class PcpService implements PcpDesk {
+///
+/// @param ledger with `databases` and `pool`, the data of the backends that the core does not have
+record PcpService(
+        BridgeSettings settings,
+        PoolBridge bridge,
+        BackendLedger ledger,
+        DatabaseDriver databases,
+        PoolNodes pool,
+        Supplier<CompletableFuture<ClusterSnapshot>> core)
+        implements PcpDesk {
     private static final String WHO = "a PCP client";
     static final String UNKNOWN = "unknown";
     private static final Duration MICROSECOND = Duration.ofNanos(1_000);
-
-    private final BridgeSettings settings;
-    private final PoolBridge bridge;
-    private final BackendLedger ledger;
-    private final DatabaseDriver databases;
-    private final PoolNodes pool;
-    private final Supplier<CompletableFuture<ClusterSnapshot>> core;
-
-    /// Sources of backend data that the core does not have.
-    record Sources(BackendLedger ledger, DatabaseDriver databases, PoolNodes pool) {}
-
-    PcpService(
-            BridgeSettings settings,
-            PoolBridge bridge,
-            Sources sources,
-            Supplier<CompletableFuture<ClusterSnapshot>> core) {
-        this.settings = settings;
-        this.bridge = bridge;
-        this.ledger = sources.ledger();
-        this.databases = sources.databases();
-        this.pool = sources.pool();
-        this.core = core;
-    }
 
     @Override
     public CompletionStage<Reply<Integer>> nodeCount() {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.bridge.pcp.PcpClient;
 import org.pgwatchdog.bridge.pcp.PcpOutcome;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.wire.pcp.PcpNode;
 
 /// Adds to the cluster's view of the backends what only the local pgpool knows: whether it has connected to a backend, and
@@ -27,10 +28,7 @@ final class PoolNodes {
         List<CompletableFuture<PcpNode>> asked = new ArrayList<>();
         for (PcpNode node : nodes) {
             int id = asked.size();
-            asked.add(
-                    CompletableFuture.supplyAsync(
-                            () -> ask(id, node),
-                            task -> Thread.ofVirtual().name("pool-node").start(task)));
+            asked.add(Task.start("pool-node", () -> ask(id, node)).result());
         }
         return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> asked.stream().map(CompletableFuture::join).toList());

@@ -2,6 +2,7 @@ package org.pgwatchdog.daemon.bridge;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import org.pgwatchdog.bridge.pcp.PcpAccepted;
 import org.pgwatchdog.bridge.pcp.PcpClient;
 import org.pgwatchdog.bridge.pcp.PcpOutcome;
@@ -13,18 +14,8 @@ import org.pgwatchdog.wire.pcp.PcpRequest;
 
 /// Carries out commands that another node sends to the whole cluster (protocol v4, 13.2), on the local pgpool over PCP
 /// and on this daemon. Each command runs on its own virtual thread.
-final class PoolOrders {
+record PoolOrders(Optional<PcpClient> pcp, NoticeLog notices, BridgedPool.Orders self) {
     private static final String CODE = "CLUSTER_COMMAND";
-
-    private final Optional<PcpClient> pcp;
-    private final NoticeLog notices;
-    private final BridgedPool.Orders self;
-
-    PoolOrders(Optional<PcpClient> pcp, NoticeLog notices, BridgedPool.Orders self) {
-        this.pcp = pcp;
-        this.notices = notices;
-        this.self = self;
-    }
 
     void run(NodeId from, ClusterCommand command) {
         Thread.ofVirtual().name("cluster-command").start(() -> carryOut(from, command));
@@ -60,7 +51,8 @@ final class PoolOrders {
         };
     }
 
-    private void tellPool(ClusterCommand command, Call call) {
+    private void tellPool(
+            ClusterCommand command, Function<PcpClient, PcpOutcome<PcpAccepted>> call) {
         if (pcp.isEmpty()) {
             notices.tell(
                     CODE,
@@ -69,15 +61,11 @@ final class PoolOrders {
                             + " is not passed to the local pgpool, because bridge_pcp_user is not set");
             return;
         }
-        PcpOutcome<PcpAccepted> outcome = call.on(pcp.get());
+        PcpOutcome<PcpAccepted> outcome = call.apply(pcp.get());
         boolean done = outcome instanceof PcpOutcome.Done<PcpAccepted>;
         notices.tell(
                 CODE,
                 done ? NoticeLevel.INFO : NoticeLevel.WARN,
                 command.name() + " on the local pgpool: " + outcome.line());
-    }
-
-    private interface Call {
-        PcpOutcome<PcpAccepted> on(PcpClient client);
     }
 }

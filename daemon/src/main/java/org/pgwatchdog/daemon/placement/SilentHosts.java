@@ -97,7 +97,7 @@ public final class SilentHosts implements AutoCloseable {
         void hostSilent(int backend);
 
         /// Its host is there, but refuses connections to PostgreSQL.
-        default void refused(int backend) {}
+        void refused(int backend);
     }
 
     /// @param cluster the cluster as the core sees it now

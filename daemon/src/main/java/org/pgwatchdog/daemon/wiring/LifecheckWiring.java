@@ -1,6 +1,7 @@
 package org.pgwatchdog.daemon.wiring;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
@@ -42,13 +43,18 @@ public final class LifecheckWiring {
     }
 
     private static boolean isMute(BridgeSettings bridge, RunOptions options) {
-        return new PcpClient(
-                                new PcpTarget(
-                                        bridge.pcp().host(), bridge.pcp().port(), bridge.pcpUser()),
-                                new PcpPassfile(bridge.pcpPassfile().orElse(options.pcpPassfile())),
-                                LifecheckLimits.HANG_ANSWER_MAX)
-                        .nodeCount()
+        return pcpOf(bridge, options.pcpPassfile(), LifecheckLimits.HANG_ANSWER_MAX).nodeCount()
                 instanceof PcpOutcome.TimedOut<Integer>;
+    }
+
+    /// The client for the local pgpool's PCP port.
+    ///
+    /// @param usualPassfile is used if the configuration names none
+    public static PcpClient pcpOf(BridgeSettings bridge, Path usualPassfile, Duration limit) {
+        return new PcpClient(
+                new PcpTarget(bridge.pcp().host(), bridge.pcp().port(), bridge.pcpUser()),
+                new PcpPassfile(bridge.pcpPassfile().orElse(usualPassfile)),
+                limit);
     }
 
     private static LifecheckMethod methodOf(WatchdogSettings all) {
