@@ -3,7 +3,6 @@ package org.pgwatchdog.daemon;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
@@ -107,7 +106,7 @@ final class ModernStack implements ProtocolStack {
     @Override
     public void listen(WatchdogSettings settings) throws IOException {
         // Peers first, since a native connects back before anything else (protocol v4, 3.7).
-        mesh.listen(List.of(NodeListeners.addressOf(settings.peers())));
+        mesh.listen(NodeListeners.addressOf(settings.peers()));
         ipc.start();
     }
 

@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.legacy;
 
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -55,15 +57,13 @@ final class LegacyListener implements InboundRequest.Owner {
     /// @return the bound address, with the actual port if port 0 was requested
     /// @throws IOException naming the address that cannot be bound
     InetSocketAddress bind(InetSocketAddress address) throws IOException {
-        Channel bound =
-                PeerSockets.bind(
-                                PeerSockets.listening(
-                                        loop,
-                                        pipeline ->
-                                                new InboundRequest(++lastExchange, this)
-                                                        .install(pipeline, generation)),
-                                List.of(address))
-                        .getFirst();
+        ServerBootstrap bootstrap =
+                PeerSockets.listening(
+                        loop,
+                        pipeline ->
+                                new InboundRequest(++lastExchange, this)
+                                        .install(pipeline, generation));
+        Channel bound = PeerSockets.bind(bootstrap, address);
         listener = bound;
         var _ =
                 loop.scheduleAtFixedRate(
@@ -71,9 +71,9 @@ final class LegacyListener implements InboundRequest.Owner {
         return (InetSocketAddress) bound.localAddress();
     }
 
-    /// The connection of a request that waits for its answer; null if it is closed.
-    @Nullable InboundRequest find(long exchange) {
-        return open.get(exchange);
+    /// The connection of a request that waits for its answer; empty if it is closed.
+    Optional<InboundRequest> find(long exchange) {
+        return Optional.ofNullable(open.get(exchange));
     }
 
     int size() {

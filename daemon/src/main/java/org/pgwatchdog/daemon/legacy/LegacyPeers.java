@@ -95,21 +95,13 @@ public final class LegacyPeers implements AutoCloseable, OutboundExchange.Owner 
     public void answer(long exchange, LegacyMessage answer) {
         guarded.run(() -> {
             byte[] packet = codec.encodeAnswer(answer);
-            InboundRequest request = listener.find(exchange);
-            if (request != null) {
-                request.answer(packet);
-            }
+            listener.find(exchange).ifPresent(request -> request.answer(packet));
         });
     }
 
     /// Closes a request's connection without an answer.
     public void close(long exchange) {
-        guarded.run(() -> {
-            InboundRequest request = listener.find(exchange);
-            if (request != null) {
-                request.close("refused");
-            }
-        });
+        guarded.run(() -> listener.find(exchange).ifPresent(request -> request.close("refused")));
     }
 
     /// The number of open inbound connections, and of requests in progress to peers.

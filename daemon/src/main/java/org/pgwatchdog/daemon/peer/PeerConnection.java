@@ -14,7 +14,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.event.LinkSide;
 import org.pgwatchdog.core.model.NodeId;
@@ -108,10 +107,10 @@ final class PeerConnection extends SimpleChannelInboundHandler<PeerPacket> {
         return nowNanos - openedNanos;
     }
 
-    /// Writes one packet; `onFailure` hears of it if it could not be handed to the system.
-    void write(PeerPacket packet, Consumer<String> onFailure) {
+    /// Writes one packet; `onFailure` is run if it could not be handed to the system.
+    void write(PeerPacket packet, Runnable onFailure) {
         if (channel == null || closing) {
-            onFailure.accept("not connected");
+            onFailure.run();
             return;
         }
         if (pendingWrites++ == 0) {
@@ -123,7 +122,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<PeerPacket> {
                     writeProgressNanos = System.nanoTime();
                     if (!future.isSuccess()) {
                         close("write failed: " + PeerSockets.reasonOf(future.cause()));
-                        onFailure.accept(closeReason);
+                        onFailure.run();
                     }
                 });
     }

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.PeerNews;
 import org.pgwatchdog.core.event.LinkSide;
 import org.pgwatchdog.core.model.NodeAddress;
-import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.wire.peer.PeerPacket;
 
 /// The two connections of one peer, and which of them carries what (protocol v4, 3.5). Lives on the
@@ -44,12 +43,6 @@ final class PeerLink {
     private long askedNanos;
     private boolean replaced;
     private long outboundSinceNanos;
-
-    /// Told when no connection took a packet.
-    @FunctionalInterface
-    interface Undelivered {
-        void tell(NodeId peer, int commandId);
-    }
 
     PeerLink(NodeAddress address) {
         this.address = address;
@@ -211,19 +204,19 @@ final class PeerLink {
         }
     }
 
-    /// Sends on the outbound connection, else on the inbound one.
-    void send(PeerPacket packet, Undelivered undelivered) {
+    /// Sends on the outbound connection, else on the inbound one. Runs `undelivered` if none takes the packet.
+    void send(PeerPacket packet, Runnable undelivered) {
         PeerConnection first = outbound != null && introduced && outbound.isUp() ? outbound : null;
         PeerConnection second = inbound != null && inbound.isUp() ? inbound : null;
         if (first != null) {
-            first.write(packet, _ -> sendOn(second, packet, undelivered));
+            first.write(packet, () -> sendOn(second, packet, undelivered));
         } else {
             sendOn(second, packet, undelivered);
         }
     }
 
     /// Sends on the outbound connection or not at all.
-    void sendOutbound(PeerPacket packet, Undelivered undelivered) {
+    void sendOutbound(PeerPacket packet, Runnable undelivered) {
         if (outbound != null && outbound.isUp()) {
             introduced = true;
         }
@@ -240,11 +233,11 @@ final class PeerLink {
     }
 
     private void sendOn(
-            @Nullable PeerConnection connection, PeerPacket packet, Undelivered undelivered) {
+            @Nullable PeerConnection connection, PeerPacket packet, Runnable undelivered) {
         if (connection == null) {
-            undelivered.tell(address.id(), packet.commandId());
+            undelivered.run();
         } else {
-            connection.write(packet, _ -> undelivered.tell(address.id(), packet.commandId()));
+            connection.write(packet, undelivered);
         }
     }
 

@@ -6,9 +6,7 @@ import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.PeerNews;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.event.LinkSide;
@@ -65,7 +64,7 @@ public final class PeerMesh
     private final PeerRpc orderRpc;
     private final Map<NodeId, PeerLink> links = new TreeMap<>();
     private final Set<PeerConnection> connections = new LinkedHashSet<>();
-    private final List<Channel> listeners = new ArrayList<>();
+
     private final InboundHandshake handshake;
     private final CompletableFuture<Void> emptied = new CompletableFuture<>();
     private final RepeatLimit repeats = new RepeatLimit(1, Duration.ofMinutes(1));
@@ -73,6 +72,7 @@ public final class PeerMesh
             new PeerNews.Places(ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE));
     private volatile PeerMessageCodec codec;
     private volatile BiFunction<NodeId, byte[], byte[]> replies = (_, _) -> new byte[0];
+    private volatile @Nullable Channel listener;
     private boolean closing;
 
     /// How the mesh reaches the rest of its node.
@@ -101,8 +101,7 @@ public final class PeerMesh
         this.codec = codec;
         this.callbacks = callbacks;
         this.handshake = new InboundHandshake(config, repeats);
-        PeerRpc.Post post =
-                (to, packet, undelivered) -> link(to).send(packet, (_, _) -> undelivered.run());
+        PeerRpc.Post post = (to, packet, undelivered) -> link(to).send(packet, undelivered);
         this.historyRpc =
                 new PeerRpc(
                         loop,
@@ -118,23 +117,19 @@ public final class PeerMesh
         config.remotes().forEach(node -> links.put(node.id(), new PeerLink(node)));
     }
 
-    /// Opens the listeners; returns once all of them accept, or opens none.
+    /// Opens the listener; returns once it accepts.
     ///
-    /// @return the addresses bound, with the real port where 0 was asked for
-    /// @throws IOException naming the address that cannot be bound
-    public List<InetSocketAddress> listen(List<InetSocketAddress> addresses) throws IOException {
+    /// @throws IOException naming the address, if it cannot be bound
+    public void listen(InetSocketAddress address) throws IOException {
         ServerBootstrap bootstrap =
                 PeerSockets.listening(
                         loop,
                         pipeline ->
                                 new PeerConnection(LinkSide.INBOUND, null, this).install(pipeline));
-        listeners.addAll(PeerSockets.bind(bootstrap, addresses));
+        listener = PeerSockets.bind(bootstrap, address);
         var _ =
                 loop.scheduleAtFixedRate(
                         this::sweep, SWEEP.toMillis(), SWEEP.toMillis(), TimeUnit.MILLISECONDS);
-        return listeners.stream()
-                .map(listener -> (InetSocketAddress) listener.localAddress())
-                .toList();
     }
 
     /// Sends on the outbound connection if it is up, else on the inbound one, else tells
@@ -143,7 +138,9 @@ public final class PeerMesh
     public void send(NodeId to, int commandId, PeerMessage message) {
         guarded.run(() -> {
             PeerLink link = link(to);
-            link.send(encode(link, commandId, message), this::undelivered);
+            link.send(
+                    encode(link, commandId, message),
+                    () -> tell(new Event.SendFailed(to, commandId)));
             if (isAnswered(message)) {
                 link.asked(System.nanoTime());
                 replaceIfSilent(link);
@@ -156,7 +153,9 @@ public final class PeerMesh
     public void sendOutbound(NodeId to, int commandId, PeerMessage message) {
         guarded.run(() -> {
             PeerLink link = link(to);
-            link.sendOutbound(encode(link, commandId, message), this::undelivered);
+            link.sendOutbound(
+                    encode(link, commandId, message),
+                    () -> tell(new Event.SendFailed(to, commandId)));
         });
     }
 
@@ -241,12 +240,15 @@ public final class PeerMesh
     /// Connections by kind.
     public record Census(int open, int outbound, int inbound, int unidentified, int ownId) {}
 
-    /// Closes the listeners and all connections, letting written packets go out first, for at most
+    /// Closes the listener and all connections, letting written packets go out first, for at most
     /// [PeerConnection#LINGER].
     @Override
     public void close() {
         guarded.run(() -> {
-            closeListeners();
+            Channel bound = listener;
+            if (bound != null) {
+                var _ = bound.close();
+            }
             links.values().forEach(link -> link.disconnect("this node ends"));
             for (PeerConnection connection : Set.copyOf(connections)) {
                 connection.closeAfterFlush("this node ends");
@@ -346,7 +348,7 @@ public final class PeerMesh
             case InboundHandshake.TurnedAway(var reason, var answer) -> {
                 if (answer) {
                     PeerMessage reject = new PeerMessage.Plain(PeerMessageType.REJECT);
-                    connection.write(codec.encode(packet.commandId(), reject), _ -> {});
+                    connection.write(codec.encode(packet.commandId(), reject), () -> {});
                 }
                 connection.closeAfterFlush(reason);
             }
@@ -448,10 +450,6 @@ public final class PeerMesh
         }
     }
 
-    private void undelivered(NodeId peer, int commandId) {
-        tell(new Event.SendFailed(peer, commandId));
-    }
-
     private void tell(Event event) {
         if (!callbacks.events().test(event)) {
             LOG.debug("nobody takes {}", event);
@@ -464,12 +462,5 @@ public final class PeerMesh
             throw new IllegalArgumentException("node " + peer + " is no configured peer");
         }
         return link;
-    }
-
-    private void closeListeners() {
-        for (Channel listener : listeners) {
-            var _ = listener.close();
-        }
-        listeners.clear();
     }
 }

@@ -18,8 +18,6 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 import jdk.net.ExtendedSocketOptions;
 import org.jspecify.annotations.Nullable;
@@ -114,30 +112,23 @@ public final class PeerSockets {
                         NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), KEEPALIVE_PROBES);
     }
 
-    /// Binds all of these addresses, or none.
+    /// Binds the address.
     ///
-    /// @return what accepts connections, in the same order
-    /// @throws IOException naming the address that cannot be bound
-    public static List<Channel> bind(ServerBootstrap bootstrap, List<InetSocketAddress> addresses)
+    /// @return what accepts connections
+    /// @throws IOException naming the address, if it cannot be bound
+    public static Channel bind(ServerBootstrap bootstrap, InetSocketAddress address)
             throws IOException {
-        List<Channel> bound = new ArrayList<>();
-        for (InetSocketAddress address : addresses) {
-            var binding = bootstrap.bind(address).awaitUninterruptibly();
-            if (!binding.isSuccess()) {
-                for (Channel one : bound) {
-                    var _ = one.close();
-                }
-                throw new IOException(
-                        "cannot listen on "
-                                + address.getHostString()
-                                + ":"
-                                + address.getPort()
-                                + ": "
-                                + reasonOf(binding.cause()),
-                        binding.cause());
-            }
-            bound.add(binding.channel());
+        var binding = bootstrap.bind(address).awaitUninterruptibly();
+        if (!binding.isSuccess()) {
+            throw new IOException(
+                    "cannot listen on "
+                            + address.getHostString()
+                            + ":"
+                            + address.getPort()
+                            + ": "
+                            + reasonOf(binding.cause()),
+                    binding.cause());
         }
-        return bound;
+        return binding.channel();
     }
 }

@@ -85,8 +85,7 @@ class MeshFixture {
     Side side(int id, String key) throws IOException {
         Side side = new Side(id, key);
         sides.add(side);
-        side.mesh.listen(
-                List.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports[id])));
+        side.mesh.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports[id]));
         return side;
     }
 
