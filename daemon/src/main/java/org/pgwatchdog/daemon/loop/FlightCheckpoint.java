@@ -147,12 +147,7 @@ final class FlightCheckpoint {
     private JsonObject record(Record variant) {
         JsonArray components = new JsonArray();
         for (RecordComponent component : variant.getClass().getRecordComponents()) {
-            try {
-                component.getAccessor().setAccessible(true);
-                components.add(value(component.getAccessor().invoke(variant)));
-            } catch (ReflectiveOperationException impossible) {
-                throw new IllegalStateException(component + " cannot be read", impossible);
-            }
+            components.add(value(FlightFormat.componentOf(variant, component)));
         }
         JsonObject json = tagged("record", new JsonPrimitive(variant.getClass().getName()));
         json.add("of", components);

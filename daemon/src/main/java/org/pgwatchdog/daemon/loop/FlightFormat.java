@@ -5,8 +5,6 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
-import com.google.gson.stream.JsonWriter;
-import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -19,6 +17,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.simulator.Replay;
 
 /// Converts the core's values (events, effects and everything in them) to JSON and back.
@@ -37,27 +36,20 @@ public final class FlightFormat {
     private FlightFormat() {}
 
     /// Writes `value`, declared as `type`.
-    public static void write(JsonWriter json, Object value, Type type) throws IOException {
-        switch (value) {
-            case Optional<?> optional -> writeOptional(json, optional, argumentOf(type));
-            case OptionalInt optional when optional.isEmpty() -> json.nullValue();
-            case OptionalInt optional -> json.value(optional.getAsInt());
-            case List<?> list -> {
-                json.beginArray();
-                for (Object element : list) {
-                    write(json, element, argumentOf(type));
-                }
-                json.endArray();
-            }
-            case Record variant -> writeRecord(json, variant, rawClassOf(type).isInterface());
-            case Enum<?> constant -> json.value(constant.name());
-            case Duration duration -> json.value(duration.toNanos());
-            case Boolean truth -> json.value(truth);
-            case Number number -> json.value(number);
-            case CharSequence text -> json.value(text.toString());
-            case Character character -> json.value(character.toString());
+    public static JsonElement write(Object value, Type type) {
+        return switch (value) {
+            case Optional<?> optional ->
+                    optional.isEmpty()
+                            ? JsonNull.INSTANCE
+                            : write(optional.get(), argumentOf(type));
+            case List<?> list -> writeList(list, argumentOf(type));
+            case Record variant -> writeRecord(variant, rawClassOf(type).isInterface());
+            case Enum<?> constant -> new JsonPrimitive(constant.name());
+            case Duration duration -> new JsonPrimitive(duration.toNanos());
+            case Character character -> new JsonPrimitive(character);
+            case OptionalInt _, Boolean _, Number _, String _ -> JsonOut.element(value);
             default -> throw unsupported(value.getClass());
-        }
+        };
     }
 
     /// Reads a value declared as `type`.
@@ -101,30 +93,29 @@ public final class FlightFormat {
         }
     }
 
-    private static void writeOptional(JsonWriter json, Optional<?> optional, Type type)
-            throws IOException {
-        if (optional.isPresent()) {
-            write(json, optional.get(), type);
-        } else {
-            json.nullValue();
-        }
+    /// Writes a list whose elements are declared as `element`.
+    static JsonArray writeList(List<?> list, Type element) {
+        JsonArray json = new JsonArray();
+        list.forEach(one -> json.add(write(one, element)));
+        return json;
     }
 
-    private static void writeRecord(JsonWriter json, Record value, boolean named)
-            throws IOException {
-        json.beginObject();
+    private static JsonObject writeRecord(Record value, boolean named) {
+        JsonObject json = new JsonObject();
         if (named) {
-            json.name(VARIANT).value(value.getClass().getSimpleName());
+            json.addProperty(VARIANT, value.getClass().getSimpleName());
         }
         for (RecordComponent component : value.getClass().getRecordComponents()) {
-            json.name(component.getName());
-            write(json, componentOf(value, component), component.getGenericType());
+            json.add(
+                    component.getName(),
+                    write(componentOf(value, component), component.getGenericType()));
         }
-        json.endObject();
+        return json;
     }
 
-    private static Object componentOf(Record value, RecordComponent component) {
+    static Object componentOf(Record value, RecordComponent component) {
         try {
+            component.getAccessor().setAccessible(true);
             return component.getAccessor().invoke(value);
         } catch (ReflectiveOperationException impossible) {
             throw new IllegalStateException(component + " cannot be read", impossible);

@@ -1,11 +1,6 @@
 package org.pgwatchdog.daemon.loop;
 
 import com.google.gson.JsonElement;
-import com.google.gson.JsonParser;
-import com.google.gson.stream.JsonWriter;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.pgwatchdog.core.StepwiseCore;
@@ -113,13 +108,7 @@ public sealed interface FlightOrigin<E, F> {
 
     /// The JSON form for the dump's header; it includes the generation.
     default JsonElement toJson() {
-        StringWriter text = new StringWriter();
-        try (JsonWriter json = new JsonWriter(text)) {
-            FlightFormat.write(json, this, FlightOrigin.class);
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-        return JsonParser.parseString(text.toString());
+        return FlightFormat.write(this, FlightOrigin.class);
     }
 
     /// Reads the result of [#toJson].

@@ -1,13 +1,12 @@
 package org.pgwatchdog.daemon.loop;
 
 import com.google.gson.JsonObject;
-import com.google.gson.stream.JsonWriter;
 import java.io.BufferedWriter;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -111,15 +110,15 @@ public final class FlightRecorder<E, F> {
         JsonObject first = new JsonObject();
         first.addProperty("format", FORMAT);
         first.addProperty("forgotten", tape.forgotten());
-        header.entrySet().forEach(entry -> first.add(entry.getKey(), entry.getValue()));
-        tape.before().entrySet().forEach(entry -> first.add(entry.getKey(), entry.getValue()));
+        first.asMap().putAll(header.asMap());
+        first.asMap().putAll(tape.before().asMap());
         out.write(first + "\n");
         for (CoreLoop.Step<E, F> step : tape.steps()) {
-            writeStep(out, step, true);
+            out.write(lineOf(step, true));
         }
         CoreLoop.Step<E, F> unfinished = tape.unfinished();
         if (unfinished != null) {
-            writeStep(out, unfinished, false);
+            out.write(lineOf(unfinished, false));
         }
     }
 
@@ -158,31 +157,20 @@ public final class FlightRecorder<E, F> {
         }
     }
 
-    private void writeStep(Writer out, CoreLoop.Step<E, F> step, boolean finished)
-            throws IOException {
-        try {
-            JsonWriter json = new JsonWriter(out);
-            json.beginObject().name("now").value(step.now().nanos()).name("event");
-            FlightFormat.write(json, step.event(), origin.events());
-            if (finished) {
-                json.name("effects").beginArray();
-                for (F effect : step.effects()) {
-                    FlightFormat.write(json, effect, origin.effects());
-                }
-                json.endArray();
-            }
-            json.endObject().flush();
-            out.write('\n');
-        } catch (UncheckedIOException broken) {
-            throw broken.getCause();
+    private String lineOf(CoreLoop.Step<E, F> step, boolean finished) {
+        JsonObject json = new JsonObject();
+        json.addProperty("now", step.now().nanos());
+        json.add("event", FlightFormat.write(step.event(), origin.events()));
+        if (finished) {
+            json.add("effects", FlightFormat.writeList(step.effects(), origin.effects()));
         }
+        return json + "\n";
     }
 
     private static BufferedWriter newPrivateFile(Path file) throws IOException {
         Files.createFile(
                 file,
-                java.nio.file.attribute.PosixFilePermissions.asFileAttribute(
-                        java.nio.file.attribute.PosixFilePermissions.fromString("rw-------")));
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         return Files.newBufferedWriter(file);
     }
 }

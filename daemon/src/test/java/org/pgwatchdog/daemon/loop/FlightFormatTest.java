@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
-import com.google.gson.stream.JsonWriter;
-import java.io.IOException;
-import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +58,7 @@ class FlightFormatTest {
 
     @ParameterizedTest
     @MethodSource("events")
-    void everyEventReadsBackEqual(Event event) throws IOException {
+    void everyEventReadsBackEqual(Event event) {
         assertThat(FlightFormat.read(written(event, Event.class), Event.class)).isEqualTo(event);
     }
 
@@ -78,7 +75,7 @@ class FlightFormatTest {
 
     @ParameterizedTest
     @MethodSource("effects")
-    void everyEffectReadsBackEqual(Effect effect) throws IOException {
+    void everyEffectReadsBackEqual(Effect effect) {
         assertThat(FlightFormat.read(written(effect, Effect.class), Effect.class))
                 .isEqualTo(effect);
     }
@@ -113,11 +110,7 @@ class FlightFormatTest {
                 .isEqualTo(new Event.SwitchoverRequested(1, Optional.empty()));
     }
 
-    private static JsonElement written(Object value, Class<?> type) throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonWriter json = new JsonWriter(text)) {
-            FlightFormat.write(json, value, type);
-        }
-        return JsonParser.parseString(text.toString());
+    private static JsonElement written(Object value, Class<?> type) {
+        return JsonParser.parseString(FlightFormat.write(value, type).toString());
     }
 }
