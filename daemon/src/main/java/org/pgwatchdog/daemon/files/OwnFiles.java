@@ -1,11 +1,13 @@
 package org.pgwatchdog.daemon.files;
 
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
@@ -38,6 +40,20 @@ public final class OwnFiles {
             throw refused;
         }
         return opened;
+    }
+
+    /// The first bytes of a file that [#open] accepts.
+    public static byte[] read(Path file, int bytesMax) throws IOException {
+        try (var in = Channels.newInputStream(open(file, Set.of(StandardOpenOption.READ)))) {
+            return in.readNBytes(bytesMax);
+        }
+    }
+
+    /// Waits until the names in a directory are on the disk, so that they survive a power failure.
+    public static void syncDirectory(Path directory) throws IOException {
+        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
+            names.force(true);
+        }
     }
 
     /// Requires a plain file. In a directory to which others may write it must also be this user's.

@@ -21,7 +21,9 @@ import org.slf4j.LoggerFactory;
 /// suspensions) tells whether the machine was suspended. Without that file, suspensions are not counted. Thread-safe.
 public final class ProcessClock implements Supplier<MonotonicTime> {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessClock.class);
-    private static final Path UPTIME = Path.of("/proc/uptime");
+
+    /// The kernel's time since boot.
+    public static final Path UPTIME = Path.of("/proc/uptime");
 
     /// How far the wall clock and the JVM's clock may drift apart before [ProcessClock] checks whether the machine was
     /// suspended. Shorter suspensions go unnoticed.
@@ -105,11 +107,15 @@ public final class ProcessClock implements Supplier<MonotonicTime> {
 
     private static Optional<Duration> sinceBoot() {
         try {
-            String text = Files.readString(UPTIME, StandardCharsets.US_ASCII);
-            double seconds = Double.parseDouble(text.substring(0, text.indexOf(' ')));
-            return Optional.of(Duration.ofMillis(Math.round(seconds * 1000)));
+            return Optional.of(parseUptime(Files.readString(UPTIME, StandardCharsets.US_ASCII)));
         } catch (IOException | RuntimeException _) { // Treated as a system without /proc/uptime.
             return Optional.empty();
         }
+    }
+
+    /// The time in the text of [#UPTIME].
+    public static Duration parseUptime(String text) {
+        double seconds = Double.parseDouble(text.substring(0, text.indexOf(' ')));
+        return Duration.ofMillis(Math.round(seconds * 1000));
     }
 }

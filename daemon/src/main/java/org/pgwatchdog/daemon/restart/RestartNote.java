@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,6 +18,7 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pgwatchdog.daemon.files.OwnFiles;
+import org.pgwatchdog.daemon.loop.ProcessClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +60,7 @@ public final class RestartNote {
         return new RestartNote(
                 directory.resolve("pgwatchdog-" + wdPort + ".restart"),
                 () -> read(Path.of("/proc/sys/kernel/random/boot_id")),
-                RestartNote::sinceBoot);
+                () -> ProcessClock.parseUptime(read(ProcessClock.UPTIME)));
     }
 
     /// Writes the note.
@@ -93,9 +93,8 @@ public final class RestartNote {
 
     /// Reads the note; empty if there is none, or its time is over.
     public Optional<Left> read() {
-        try (FileChannel channel = OwnFiles.open(file, Set.of(StandardOpenOption.READ));
-                var in = Channels.newInputStream(channel)) {
-            String text = new String(in.readNBytes(BYTES_MAX), StandardCharsets.US_ASCII);
+        try {
+            String text = new String(OwnFiles.read(file, BYTES_MAX), StandardCharsets.US_ASCII);
             Matcher matcher = TEXT.matcher(text);
             if (!matcher.matches()) {
                 LOG.warn("ignoring a damaged file: file={}", file);
@@ -132,12 +131,6 @@ public final class RestartNote {
     /// These addresses as the note has them.
     public static List<String> texts(List<InetAddress> addresses) {
         return addresses.stream().map(InetAddress::getHostAddress).toList();
-    }
-
-    private static Duration sinceBoot() {
-        String text = read(Path.of("/proc/uptime"));
-        double seconds = Double.parseDouble(text.substring(0, text.indexOf(' ')));
-        return Duration.ofMillis(Math.round(seconds * 1000));
     }
 
     private static String read(Path path) {

@@ -2,7 +2,6 @@ package org.pgwatchdog.daemon.votes;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -10,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -59,9 +59,9 @@ public final class VoteStore implements AutoCloseable {
 
     /// Reads the votes that an earlier process of this node stored.
     public VoterMemory remember() {
-        try (FileChannel channelOfFile = OwnFiles.open(file, Set.of(StandardOpenOption.READ));
-                var in = Channels.newInputStream(channelOfFile)) {
-            return new VoterMemory.Remembered(VoteText.parse(in.readNBytes(VoteText.BYTES + 1)));
+        try {
+            return new VoterMemory.Remembered(
+                    VoteText.parse(OwnFiles.read(file, VoteText.BYTES + 1)));
         } catch (NoSuchFileException _) {
             return new VoterMemory.Unknown("there is no " + file);
         } catch (IllegalArgumentException damaged) {
@@ -143,17 +143,9 @@ public final class VoteStore implements AutoCloseable {
         FileChannel opened =
                 OwnFiles.open(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE));
         if (isNew) {
-            syncDirectory();
+            OwnFiles.syncDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent()));
         }
         return opened;
-    }
-
-    /// Syncs the directory, so that a new file survives a power failure.
-    private void syncDirectory() throws IOException {
-        Path directory = file.toAbsolutePath().getParent();
-        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-            names.force(true);
-        }
     }
 
     private void closeFile() {

@@ -13,7 +13,7 @@ import org.pgwatchdog.core.model.VoteRecord;
 
 /// The format of the votes file: one readable line with a checksum, padded with blanks to the size of a disk sector,
 /// because disks write a sector completely or not at all.
-final class VoteText {
+public final class VoteText {
     static final int BYTES = 512;
     private static final Pattern FORM =
             Pattern.compile(
@@ -60,11 +60,13 @@ final class VoteText {
                 form.group(6) != null);
     }
 
-    private static String id(Optional<NodeId> node) {
+    /// A node as stored votes name it, also in a witness store.
+    public static String id(Optional<NodeId> node) {
         return node.map(NodeId::toString).orElse("-");
     }
 
-    private static Optional<NodeId> node(String text) {
+    /// Reads what [#id] has written.
+    public static Optional<NodeId> node(String text) {
         return text.equals("-") ? Optional.empty() : Optional.of(NodeId.of(Integer.parseInt(text)));
     }
 

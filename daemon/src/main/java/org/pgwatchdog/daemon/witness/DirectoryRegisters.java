@@ -2,7 +2,6 @@ package org.pgwatchdog.daemon.witness;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.pgwatchdog.daemon.files.OwnFiles;
 
 /// Registers in a shared directory. Each is a subdirectory with one empty file, whose *name* is the text.
 ///
@@ -61,7 +61,7 @@ record DirectoryRegisters(Path root) implements Registers {
         } catch (NoSuchFileException _) {
             return Optional.empty();
         }
-        sync(register);
+        OwnFiles.syncDirectory(register);
         return Optional.of(text);
     }
 
@@ -69,7 +69,7 @@ record DirectoryRegisters(Path root) implements Registers {
         Path draft = Files.createDirectory(root.resolve(".new-" + UUID.randomUUID()));
         try {
             Files.createFile(draft.resolve(text));
-            sync(draft);
+            OwnFiles.syncDirectory(draft);
             rename(draft, register);
         } catch (FileSystemException refused) {
             if (list(register).isEmpty()) {
@@ -80,17 +80,11 @@ record DirectoryRegisters(Path root) implements Registers {
             Files.deleteIfExists(draft.resolve(text));
             Files.deleteIfExists(draft);
         }
-        sync(root);
+        OwnFiles.syncDirectory(root);
         return true;
     }
 
     private static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory)) {
-            channel.force(true);
-        }
     }
 }

@@ -1,11 +1,13 @@
 package org.pgwatchdog.daemon.witness;
 
+import static org.pgwatchdog.daemon.votes.VoteText.id;
+import static org.pgwatchdog.daemon.votes.VoteText.node;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -76,13 +78,5 @@ record RecordText(String cluster) {
                         .flatMap(id -> node(id).stream())
                         .toList(),
                 node(form.group(7)));
-    }
-
-    private static String id(Optional<NodeId> node) {
-        return node.map(NodeId::toString).orElse("-");
-    }
-
-    private static Optional<NodeId> node(String text) {
-        return text.equals("-") ? Optional.empty() : Optional.of(NodeId.of(Integer.parseInt(text)));
     }
 }
