@@ -303,7 +303,6 @@ public final class Daemon {
     ///
     /// @return how long it may stay here; zero if it is gone
     private Duration takeOnOrRemoveVip() throws StartupFailure {
-
         var inherited =
                 new InheritedVip(
                         vip, restartNote, hasLeases(settings), settings.vip().commandTimeout());

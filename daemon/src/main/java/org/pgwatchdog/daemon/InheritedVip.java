@@ -18,7 +18,6 @@ import org.pgwatchdog.vip.LeftOvers;
 ///
 /// @param leased whether this node has leases; without them it cannot keep the address
 record InheritedVip(VipWiring vip, RestartNote note, boolean leased, Duration limit) {
-
     /// @param rest how long the address may stay here unless it is raised again; zero if it is gone
     /// @param removed what was removed
     record Found(Duration rest, LeftOvers removed) {}

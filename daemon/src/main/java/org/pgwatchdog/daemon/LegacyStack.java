@@ -77,7 +77,6 @@ final class LegacyStack implements ProtocolStack {
         FlightOrigin.Legacy origin =
                 new FlightOrigin.Legacy(
                         config, parts.clock().get(), LegacySendTimes.of(Instant.now()));
-
         Core<LegacyEvent, LegacyEffect> core = coreOf(origin.newCore());
         LegacyRouter router =
                 new LegacyRouter(

@@ -37,7 +37,6 @@ import org.pgwatchdog.wire.peer.PeerMessageCodec;
 /// tools, votes that outlive the process, and [org.pgwatchdog.core.Watchdog].
 final class ModernStack implements ProtocolStack {
     private final PeerAuthentication authentication;
-
     private final VoteStore votes;
     private final Optional<WitnessDriver> witness;
     private final PeerMesh mesh;
@@ -60,7 +59,6 @@ final class ModernStack implements ProtocolStack {
                         : Optional.empty();
         FlightOrigin.Modern origin =
                 FlightOrigin.Modern.fresh(settings.cluster(), random, votes.remember());
-
         this.mesh =
                 new PeerMesh(
                         parts.peerLoop(),

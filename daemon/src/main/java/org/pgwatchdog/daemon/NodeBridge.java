@@ -27,7 +27,6 @@ final class NodeBridge implements AutoCloseable {
     private final Optional<BridgedPool> pool;
     private final Optional<PatientPort> tools;
     private final Optional<NotifySpool> spool;
-
     private final LocalPool effects;
     private final ClientGate gate;
 
@@ -44,7 +43,6 @@ final class NodeBridge implements AutoCloseable {
         gate = ClientGate.of(settings, secrets, node, local::isStopped);
         pool = off ? Optional.empty() : Optional.of(new BridgedPool(settings, secrets, node));
         tools = pool.map(one -> new PatientPort("its pcp tools", one::open, node.notices()));
-
         spool =
                 settings.bridge().mode() == BridgeSettings.Mode.RELAY
                         ? Optional.of(

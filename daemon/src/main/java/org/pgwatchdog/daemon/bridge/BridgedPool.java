@@ -54,7 +54,6 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
     private final Optional<PcpServer> pcpServer;
     private final Optional<ManagedReplication> replication;
     private final boolean looks;
-
     private final SilentHosts silentHosts;
     private volatile Runnable primarySilent = () -> {};
 
@@ -85,7 +84,6 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
         BridgeParts parts = new BridgeParts(settings, secrets);
         this.clients = parts.clientHold();
         this.pool = parts.pool(clients);
-
         this.looks = parts.reachesPool();
         this.databases =
                 new DatabaseDriver(settings, secrets, ledger, new BackendDoubts(node.notices()));

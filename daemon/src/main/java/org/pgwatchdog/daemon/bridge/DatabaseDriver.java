@@ -213,7 +213,6 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
     @Override
     public List<BackendRole> survey(List<Integer> backends) {
         List<BackendTarget> asked = targetsOf(backends);
-
         List<BackendRole> roles = oneForEachId(BackendRole.UNKNOWN);
         List<BackendSighting> sightings = survey.survey(asked, LIMIT);
         for (BackendSighting sighting : sightings) {
@@ -235,7 +234,6 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
         }
         List<BackendTarget> asked = targetsOf(backends);
         List<Following> seen = survey.following(known.get(), asked, LIMIT);
-
         List<Following> answers = oneForEachId(Following.UNKNOWN);
         for (int index = 0; index < asked.size(); index++) {
             answers.set(asked.get(index).id(), seen.get(index));

@@ -64,7 +64,6 @@ public final class PeerMesh
     private final PeerRpc orderRpc;
     private final Map<NodeId, PeerLink> links = new TreeMap<>();
     private final Set<PeerConnection> connections = new LinkedHashSet<>();
-
     private final InboundHandshake handshake;
     private final CompletableFuture<Void> emptied = new CompletableFuture<>();
     private final RepeatLimit repeats = new RepeatLimit(1, Duration.ofMinutes(1));
@@ -215,7 +214,7 @@ public final class PeerMesh
         });
     }
 
-    /// How many connections of which kind there are, for metrics and tests.
+    /// How many connections of which kind there are, for tests.
     public CompletableFuture<Census> census() {
         CompletableFuture<Census> answer = new CompletableFuture<>();
         guarded.run(() -> {

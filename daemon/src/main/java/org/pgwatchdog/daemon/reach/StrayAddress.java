@@ -52,7 +52,6 @@ final class StrayAddress {
     }
 
     private void tell(VipOutcome outcome, String leader) {
-
         boolean goneMeanwhile = outcome.succeeded() && outcome.detail().isEmpty();
         if (goneMeanwhile || repeats.admit("stray").isEmpty()) {
             return;
