@@ -166,19 +166,7 @@ public final class Daemon {
                         peerReports,
                         controlHandler::handOver,
                         notices);
-        this.reports =
-                new NodeReports(
-                        options,
-                        () -> this.settings,
-                        stack,
-                        nodeHistory,
-                        figures,
-                        bridge,
-                        suspects,
-                        pools,
-                        watches,
-                        vip.method(),
-                        escalation);
+        this.reports = reportsOf(options);
         StatusPages pages =
                 new StatusPages(
                         reports::status,
@@ -235,6 +223,21 @@ public final class Daemon {
                 loops.operators(),
                 new InetSocketAddress(at.host(), at.port()),
                 () -> lease.get().isPresent() && escalation.isServing());
+    }
+
+    private NodeReports reportsOf(RunOptions options) {
+        return new NodeReports(
+                options,
+                () -> this.settings,
+                stack,
+                nodeHistory,
+                figures,
+                bridge,
+                suspects,
+                pools,
+                watches,
+                vip.method(),
+                escalation);
     }
 
     /// The path of the control socket for these settings.

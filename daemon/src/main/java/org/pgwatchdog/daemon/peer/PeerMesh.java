@@ -28,7 +28,7 @@ import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.daemon.logging.RepeatLimit;
-import org.pgwatchdog.daemon.loop.Driver;
+import org.pgwatchdog.daemon.loop.Driver.Peers;
 import org.pgwatchdog.session.HostNames;
 import org.pgwatchdog.wire.peer.PeerMessageCodec;
 import org.pgwatchdog.wire.peer.PeerPacket;
@@ -42,8 +42,7 @@ import org.slf4j.LoggerFactory;
 /// ever blocks the loop: names are resolved on virtual threads.
 ///
 /// Each connection fails alone: whatever one peer sends or leaves unread closes that connection only.
-public final class PeerMesh
-        implements AutoCloseable, Driver.Peers, PeerOrders, PeerConnection.Owner {
+public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerConnection.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(PeerMesh.class);
 
     /// How long the resolution of a host name may take.
