@@ -1,9 +1,11 @@
 package org.pgwatchdog.daemon.status;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.model.HybridTime;
@@ -76,6 +78,14 @@ public record HistoryEntry(
     /// @throws IllegalArgumentException if `json` is not an event
     public static HistoryEntry fromJson(JsonObject json) {
         return of(new JsonIn(json));
+    }
+
+    /// Reads an array of the results of [#toJson].
+    public static List<HistoryEntry> listOf(JsonElement array) {
+        return array.getAsJsonArray().asList().stream()
+                .map(JsonIn::of)
+                .map(HistoryEntry::of)
+                .toList();
     }
 
     /// Reads one line of a file or of a peer's answer.

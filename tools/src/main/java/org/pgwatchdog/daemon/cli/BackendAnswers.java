@@ -1,60 +1,53 @@
 package org.pgwatchdog.daemon.cli;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.daemon.client.Status.Backend;
 import org.pgwatchdog.lifecheck.probe.GreetingProbe;
 import org.pgwatchdog.lifecheck.probe.ProbeOutcome;
 
-/// Looks from this host whether the backends answer that the cluster has attached. One that has failed stays attached if no
-/// other could take its place, and only the leader knows of that.
-final class BackendAnswers {
-    static final String MEMBER = "answers";
-
+/// Whether the backends that the cluster has attached answer this host. One that has failed stays attached if no other
+/// could take its place, and only the leader knows of that.
+///
+/// @param byId without those that were not asked, or not done in time
+record BackendAnswers(Map<Integer, Boolean> byId) {
     private static final Duration LIMIT = Duration.ofSeconds(1);
 
     /// For all of them, because name servers that are down may take longer. Who is not done by then is not shown.
     private static final Duration ALL_MAX = Duration.ofSeconds(2);
 
-    private BackendAnswers() {}
-
-    /// Adds [#MEMBER] to each attached backend of the status document.
-    static void addTo(JsonObject status) throws InterruptedException {
-        List<JsonObject> attached =
-                status.getAsJsonArray("backends").asList().stream()
-                        .map(JsonElement::getAsJsonObject)
-                        .filter(BackendAnswers::isReachedByNetwork)
-                        .toList();
-        CountDownLatch open = new CountDownLatch(attached.size());
-        Map<Integer, Boolean> answers = new ConcurrentHashMap<>();
-        for (int index = 0; index < attached.size(); index++) {
-            JsonObject backend = attached.get(index);
-            int place = index;
-            String host = backend.get("host").getAsString();
-            int port = backend.get("port").getAsInt();
-            Thread.ofVirtual()
-                    .name("backend-answer")
-                    .start(() -> {
-                        answers.put(
-                                place,
-                                new GreetingProbe(LIMIT).ask(host, port)
-                                        instanceof ProbeOutcome.Answered);
-                        open.countDown();
-                    });
+    /// Asks all attached backends at the same time.
+    static BackendAnswers of(List<Backend> backends) {
+        Map<Integer, Task<Boolean>> asked = new HashMap<>();
+        for (Backend backend : backends) {
+            if (backend.isAttached()
+                    && !backend.host().isEmpty()
+                    && !backend.host().startsWith("/")) {
+                asked.put(backend.id(), Task.start("backend-answer", () -> answers(backend)));
+            }
         }
-        boolean _ = open.await(ALL_MAX.toMillis(), TimeUnit.MILLISECONDS);
-        answers.forEach((place, answer) -> attached.get(place).addProperty(MEMBER, answer));
+        var time = new TimeLimit(ALL_MAX);
+        Map<Integer, Boolean> byId = new HashMap<>();
+        asked.forEach((id, task) ->
+                task.await(time.remaining()).ifPresent(answer -> byId.put(id, answer)));
+        return new BackendAnswers(byId);
     }
 
-    private static boolean isReachedByNetwork(JsonObject backend) {
-        String host = backend.get("host").getAsString();
-        return List.of("up", "waiting").contains(backend.get("status").getAsString())
-                && !host.isEmpty()
-                && !host.startsWith("/");
+    boolean isSilent(Backend backend) {
+        return !byId.getOrDefault(backend.id(), true);
+    }
+
+    /// Whether it does not serve the clients of this node.
+    boolean isBad(Backend backend) {
+        return isSilent(backend) || backend.isDown() || backend.status().equals("quarantine");
+    }
+
+    private static boolean answers(Backend backend) {
+        return new GreetingProbe(LIMIT).ask(backend.host(), backend.port())
+                instanceof ProbeOutcome.Answered;
     }
 }

@@ -1,7 +1,5 @@
 package org.pgwatchdog.daemon.cli;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -9,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.pgwatchdog.daemon.client.Status.Backend;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 
 /// How bad the backends of a status document are, and so which errors of any node may still explain it.
@@ -23,28 +22,13 @@ enum BackendTrouble {
     /// Who is called because nothing can be written may come hours later.
     private static final Duration OUTAGE_MAX = Duration.ofHours(12);
 
-    /// @param status with what [BackendAnswers] adds
-    static BackendTrouble in(JsonObject status) {
-        List<JsonObject> backends =
-                status.getAsJsonArray("backends").asList().stream()
-                        .map(JsonElement::getAsJsonObject)
-                        .toList();
+    static BackendTrouble in(List<Backend> backends, BackendAnswers answers) {
         boolean needsPrimary =
-                backends.stream().anyMatch(one -> is(one, "role", "primary", "standby"));
-        if (needsPrimary
-                && backends.stream().noneMatch(one -> is(one, "role", "primary") && !isBad(one))) {
+                backends.stream().anyMatch(one -> one.isPrimary() || one.role().equals("standby"));
+        if (needsPrimary && backends.stream().filter(Backend::isPrimary).allMatch(answers::isBad)) {
             return NO_PRIMARY;
         }
-        return backends.stream().anyMatch(BackendTrouble::isBad) ? SOME : NONE;
-    }
-
-    private static boolean isBad(JsonObject backend) {
-        return is(backend, "status", "down", "quarantine")
-                || is(backend, BackendAnswers.MEMBER, "false");
-    }
-
-    private static boolean is(JsonObject backend, String member, String... values) {
-        return backend.has(member) && List.of(values).contains(backend.get(member).getAsString());
+        return backends.stream().anyMatch(answers::isBad) ? SOME : NONE;
     }
 
     /// This node's warnings together with the latest errors that may explain the trouble, the oldest first.

@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.DaemonPlace;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
@@ -46,9 +47,7 @@ final class DaemonAddress {
         if (place.isPresent()) {
             return ControlSocketPath.of(place.get().directory(), place.get().wdPort());
         }
-        WatchdogSettings settings = config.settings();
-        return ControlSocketPath.of(
-                settings.control().directory(), settings.cluster().localAddress().wdPort());
+        return LocalDaemon.of(config.settings()).socket();
     }
 
     /// Whether the configuration is at hand.

@@ -2,16 +2,15 @@ package org.pgwatchdog.daemon.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
-import org.pgwatchdog.daemon.doctor.host.DaemonStatus;
 import org.pgwatchdog.daemon.replication.OrderJson;
 import org.pgwatchdog.daemon.replication.WithoutDaemon;
 import org.pgwatchdog.daemon.wiring.UserFiles;
@@ -73,11 +72,11 @@ abstract class DatabaseStep implements Callable<Integer> {
                     ? Optional.empty()
                     : Optional.of(replyOf(answer));
         } catch (ControlClient.UnreachableException e) {
-            Path socket = daemon.socket();
+            LocalDaemon local = new LocalDaemon(daemon.socket());
             // Beside a daemon that this user may not ask, two would act on the same database.
             if (order().kind() == Order.Kind.SWITCH_OVER
                     || !daemon.hasFiles()
-                    || DaemonStatus.after(e, socket) != DaemonStatus.State.ABSENT) {
+                    || local.stateAfter(e) != LocalDaemon.State.ABSENT) {
                 throw e;
             }
             return Optional.empty();

@@ -1,7 +1,6 @@
 package org.pgwatchdog.daemon.cli;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -12,16 +11,15 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.ConfProblem;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
-import org.pgwatchdog.daemon.control.ControlSocketPath;
 import org.pgwatchdog.daemon.doctor.Doctor;
 import org.pgwatchdog.daemon.doctor.Examination;
 import org.pgwatchdog.daemon.doctor.Report;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
-import org.pgwatchdog.daemon.doctor.host.DaemonStatus;
 import org.pgwatchdog.daemon.doctor.host.NodeSubject;
 import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
@@ -91,14 +89,12 @@ final class DoctorCommand implements Callable<Integer> {
     /// view of the files. Otherwise runs them here.
     private Report examine(NodeSubject subject) throws InterruptedException {
         WatchdogSettings settings = subject.settings();
-        Path socket =
-                ControlSocketPath.of(
-                        settings.control().directory(), settings.cluster().localAddress().wdPort());
+        LocalDaemon daemon = LocalDaemon.of(settings);
         var request =
                 new ControlRequest.Doctor(Examination.absolute(config.files()), fix, timeLeft());
         CheckFinding from;
         try {
-            ControlAnswer answer = ControlClient.exchange(socket, request);
+            ControlAnswer answer = ControlClient.exchange(daemon.socket(), request);
             if (answer.done()) {
                 return Report.parse(answer.data().getAsJsonArray())
                         .after(
@@ -111,7 +107,7 @@ final class DoctorCommand implements Callable<Integer> {
                             "checked by this command and not by the running daemon: "
                                     + answer.text());
         } catch (IOException failed) {
-            from = notByDaemon(failed, socket);
+            from = notByDaemon(failed, daemon);
         }
         var doctor = new Doctor(subject, InstantSource.system(), timeLeft());
         Report report = new Report(doctor.examine(fix));
@@ -127,9 +123,9 @@ final class DoctorCommand implements Callable<Integer> {
     }
 
     /// Why the daemon has not made the checks.
-    private static CheckFinding notByDaemon(IOException failed, Path socket) {
+    private static CheckFinding notByDaemon(IOException failed, LocalDaemon daemon) {
         String here = "checked as user " + System.getProperty("user.name") + ", because ";
-        return switch (DaemonStatus.after(failed, socket)) {
+        return switch (daemon.stateAfter(failed)) {
             case ABSENT ->
                     CheckFinding.skipped(
                             here

@@ -1,38 +1,33 @@
 package org.pgwatchdog.daemon.cli;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Optional;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.client.LocalDaemon;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
-import org.pgwatchdog.daemon.control.ControlSocketPath;
 
 /// The daemon of this configuration on this host, which decides where the virtual IP is.
 ///
 /// @param state its state's label; empty if none runs
 record RunningDaemon(Optional<String> state) {
-    private static final Duration LIMIT = Duration.ofSeconds(2);
+
     private static final String LEADER = "LEADER";
 
     /// Asks it.
     ///
     /// @throws IOException if the daemon runs but does not answer
     static RunningDaemon of(WatchdogSettings settings) throws IOException {
-        var socket =
-                ControlSocketPath.of(
-                        settings.control().directory(), settings.cluster().localAddress().wdPort());
+
         try {
-            ControlAnswer answer =
-                    ControlClient.exchange(socket, new ControlRequest.Status(), LIMIT);
+            ControlAnswer answer = LocalDaemon.of(settings).ask(new ControlRequest.Status());
             if (!answer.done()) {
                 throw new IOException(
                         "the local daemon does not report its state: " + answer.text());
             }
-            JsonObject local = answer.data().getAsJsonObject().getAsJsonObject("local");
-            return new RunningDaemon(Optional.of(local.get("state").getAsString()));
+            return new RunningDaemon(Optional.of(Status.of(answer.data()).local().state()));
         } catch (ControlClient.UnreachableException _) {
             return new RunningDaemon(Optional.empty());
         }

@@ -1,6 +1,5 @@
 package org.pgwatchdog.daemon.cli;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.status.HistoryEntry;
@@ -62,18 +62,7 @@ final class StatusCommand implements Callable<Integer> {
             if (watch && !json) {
                 out.print(CLEAR_SCREEN);
             }
-            JsonObject status = answer.data().getAsJsonObject();
-            if (!json) {
-                BackendAnswers.addTo(status);
-            }
-            out.println(
-                    json
-                            ? status.toString()
-                            : StatusText.of(
-                                    status,
-                                    warnings(status),
-                                    Terminal.hasColours(),
-                                    ZoneId.systemDefault()));
+            out.println(json ? answer.data().toString() : text(Status.of(answer.data())));
             out.flush();
             if (!watch) {
                 return 0;
@@ -82,11 +71,19 @@ final class StatusCommand implements Callable<Integer> {
         }
     }
 
-    private List<HistoryEntry> warnings(JsonObject status) throws IOException, BadConfiguration {
+    private String text(Status status) throws IOException, BadConfiguration {
+        BackendAnswers answers = BackendAnswers.of(status.backends());
+        List<HistoryEntry> warnings = warnings(BackendTrouble.in(status.backends(), answers));
+        return StatusText.of(
+                status, answers, warnings, Terminal.hasColours(), ZoneId.systemDefault());
+    }
+
+    private List<HistoryEntry> warnings(BackendTrouble trouble)
+            throws IOException, BadConfiguration {
         Instant now = Instant.now();
         List<HistoryEntry> own =
                 LatestWarnings.among(events(new ControlRequest.Events(false)), now);
-        BackendTrouble trouble = BackendTrouble.in(status);
+
         return trouble == BackendTrouble.NONE
                 ? own
                 : trouble.explained(own, events(new ControlRequest.BackendErrors()), now);
@@ -95,11 +92,6 @@ final class StatusCommand implements Callable<Integer> {
     /// None if the daemon is of a version that does not know the request.
     private List<HistoryEntry> events(ControlRequest request) throws IOException, BadConfiguration {
         ControlAnswer answer = daemon.ask(request, LIMIT);
-        if (!answer.done()) {
-            return List.of();
-        }
-        return answer.data().getAsJsonArray().asList().stream()
-                .map(event -> HistoryEntry.fromJson(event.getAsJsonObject()))
-                .toList();
+        return answer.done() ? HistoryEntry.listOf(answer.data()) : List.of();
     }
 }

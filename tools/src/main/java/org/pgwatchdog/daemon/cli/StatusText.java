@@ -1,7 +1,5 @@
 package org.pgwatchdog.daemon.cli;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -9,9 +7,13 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.effect.NoticeLevel;
+import org.pgwatchdog.daemon.client.Status;
+import org.pgwatchdog.daemon.client.Status.Backend;
+import org.pgwatchdog.daemon.client.Status.Node;
+import org.pgwatchdog.daemon.client.Status.Problem;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 
 /// The status document as text for people, 80 columns wide: the cluster, its nodes, its backends and the latest warnings.
@@ -22,18 +24,17 @@ final class StatusText {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss");
+    private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB");
 
     private final StringBuilder text = new StringBuilder();
-    private final JsonObject status;
-    private final JsonObject vip;
-    private final String local;
+    private final Status status;
+    private final Status.Vip vip;
     private final boolean colours;
     private final ZoneId zone;
 
-    private StatusText(JsonObject status, boolean colours, ZoneId zone) {
+    private StatusText(Status status, boolean colours, ZoneId zone) {
         this.status = status;
-        this.vip = status.getAsJsonObject("vip");
-        this.local = text(status.getAsJsonObject("local"), "id");
+        this.vip = status.vip();
         this.colours = colours;
         this.zone = zone;
     }
@@ -41,348 +42,270 @@ final class StatusText {
     /// @param warnings what may explain it, the oldest first
     /// @param colours whether to use the terminal's escape sequences for colours
     /// @param zone the time zone for displayed times
-    static String of(JsonObject status, List<HistoryEntry> warnings, boolean colours, ZoneId zone) {
+    static String of(
+            Status status,
+            BackendAnswers answers,
+            List<HistoryEntry> warnings,
+            boolean colours,
+            ZoneId zone) {
         StatusText shown = new StatusText(status, colours, zone);
         shown.cluster();
         shown.surroundings();
         shown.text.append('\n');
         shown.nodes();
-        shown.backends();
+        shown.backends(answers);
         shown.warnings(warnings);
         return shown.text.toString().stripTrailing();
     }
 
     private void cluster() {
-        JsonObject own = status.getAsJsonObject("local");
-        line("node", local + "  " + text(own, "state") + " (" + text(own, "role") + ")");
-        if (status.get("leader").isJsonNull()) {
-            line("leader", "none", Tone.BAD);
-        } else {
-            JsonObject leader = status.getAsJsonObject("leader");
-            String term = text(leader, "term");
+        Status.Local own = status.local();
+        line("node", own.id() + "  " + own.state() + " (" + own.role() + ")");
+        if (status.leader()
+                instanceof Status.Leader(int id, String name, String since, long term)) {
             line(
                     "leader",
-                    text(leader, "id")
-                            + "  \""
-                            + text(leader, "name")
-                            + "\" since "
-                            + time(leader)
-                            + (term.equals("0") ? "" : ", term " + term));
+                    id + "  \"" + name + "\"" + since(since) + (term == 0 ? "" : ", term " + term));
+        } else {
+            line("leader", "none", Tone.BAD);
         }
-        quorum(status.getAsJsonObject("quorum"));
-        if (status.get("paused").getAsBoolean()) {
+        quorum(status.quorum());
+        if (status.paused()) {
             line(
                     "paused",
                     "no elections and no moves of the virtual IP until pgwatchdog resume",
                     Tone.DOUBTFUL);
         }
         virtualIp();
-        problems();
-        releases();
-        legacy();
-    }
-
-    private void problems() {
-        if (isSet(status, "problems")) {
-            for (JsonElement problem : status.getAsJsonArray("problems")) {
-                line("problem", HistoryEntry.plain(problem.getAsString()), Tone.BAD);
-            }
+        for (String problem : status.problems()) {
+            line("problem", HistoryEntry.plain(problem), Tone.BAD);
+        }
+        for (Node node : status.nodes()) {
+            node.releaseProblem()
+                    .ifPresent(problem ->
+                            line(
+                                    "release",
+                                    "node " + node.id() + ": " + text(problem),
+                                    Tone.DOUBTFUL));
+        }
+        if (status.legacy() instanceof Status.Legacy legacy) {
+            line(
+                    "protocol",
+                    "3  "
+                            + legacy.phase()
+                            + ": "
+                            + legacy.why()
+                            + (legacy.lockHolder() ? "; holds the interlock" : "")
+                            + (legacy.recovery() ? "; online recovery" : ""));
         }
     }
 
-    private void quorum(JsonObject quorum) {
-        boolean there = !quorum.has("code") || quorum.get("code").getAsInt() >= 0;
+    private void quorum(Status.Quorum quorum) {
+        int members = quorum.witnessStore() == null ? quorum.members() : 3;
         line(
                 "quorum",
-                text(quorum, "state")
-                        + " ("
-                        + text(quorum, "required")
-                        + " of "
-                        + (isSet(quorum, "witnessStore") ? "3" : text(quorum, "members"))
-                        + " needed)",
-                there ? Tone.PLAIN : Tone.BAD);
-        for (JsonElement element : status.getAsJsonArray("nodes")) {
-            JsonObject node = element.getAsJsonObject();
-            String membership = text(node, "membership");
-            if (!membership.equals("MEMBER") && !membership.equals("-")) {
+                quorum.state() + " (" + quorum.required() + " of " + members + " needed)",
+                quorum.exists() ? Tone.PLAIN : Tone.BAD);
+        for (Node node : status.nodes()) {
+            if (node.membership() != null && !node.membership().equals("MEMBER")) {
                 more(
-                        "node " + text(node, "id") + " does not count for it: " + membership,
+                        "node " + node.id() + " does not count for it: " + node.membership(),
                         Tone.DOUBTFUL);
             }
         }
-        if (isSet(quorum, "witnessStore")) {
-            witnessStore(quorum.getAsJsonObject("witnessStore"));
+        if (quorum.witnessStore() != null) {
+            witnessStore(quorum.witnessStore());
         }
     }
 
-    private void witnessStore(JsonObject store) {
-        if (isSet(store, "trouble")) {
-            line("witness", "NOT ready: " + HistoryEntry.plain(text(store, "trouble")), Tone.BAD);
-        } else if (store.get("supports").getAsBoolean()) {
+    private void witnessStore(Status.WitnessStore store) {
+        if (store.trouble() != null) {
+            line("witness", "NOT ready: " + HistoryEntry.plain(store.trouble()), Tone.BAD);
+        } else if (store.supports()) {
             line("witness", "stands in for the other node", Tone.DOUBTFUL);
+        } else if (store.ready()) {
+            line("witness", "ready");
         } else {
-            boolean ready = store.get("ready").getAsBoolean();
-            line("witness", ready ? "ready" : "not ready yet", ready ? Tone.PLAIN : Tone.DOUBTFUL);
+            line("witness", "not ready yet", Tone.DOUBTFUL);
         }
-        if (store.get("behind").getAsBoolean()) {
+        if (store.behind()) {
             more("the other node may have newer data: no failover until it is back", Tone.BAD);
         }
     }
 
     private void virtualIp() {
-        boolean held = vip.get("held").getAsBoolean();
-        // AWS may not lead clients here although the address is on this host.
-        boolean failed = held && isSet(vip, "lastError") && !text(vip, "phase").equals("escalated");
-        String address = text(vip, "address");
-        JsonElement lease = vip.get("leaseRemainingMs");
-        boolean hasLease = lease != null && !lease.isJsonNull();
-        line(
-                "vip",
-                (address.equals("-") ? "none configured" : address)
-                        + (failed
-                                ? "  NOT raised, though on this host ("
-                                : held ? "  held here (" : "  not here (")
-                        + text(vip, "method")
-                        + (hasLease ? ", lease " + seconds(lease) : "")
-                        + ")",
-                failed ? Tone.BAD : held ? Tone.GOOD : Tone.PLAIN);
-        if (isSet(vip, "lastError")) {
-            more("last error: " + text(vip, "lastError"), Tone.BAD);
+        String address = Objects.requireNonNullElse(vip.address(), "none configured");
+        String lease =
+                vip.leaseRemainingMs() == null ? "" : ", lease " + seconds(vip.leaseRemainingMs());
+        String how = " (" + vip.method() + lease + ")";
+        if (!vip.held()) {
+            line("vip", address + "  not here" + how);
+        } else if (vip.lastError() != null && !vip.isRaised()) {
+            // AWS may not lead clients here although the address is on this host.
+            line("vip", address + "  NOT raised, though on this host" + how, Tone.BAD);
+        } else {
+            line("vip", address + "  held here" + how, Tone.GOOD);
+        }
+        if (vip.lastError() != null) {
+            more("last error: " + vip.lastError(), Tone.BAD);
         }
         reachable();
-        if (isSet(vip, "disagreement")) {
-            more("DIFFERS: " + text(vip, "disagreement") + remedy(vip, "disagreement"), Tone.BAD);
+        vip.disagreementProblem().ifPresent(problem -> more("DIFFERS: " + text(problem), Tone.BAD));
+        if (vip.region() != null) {
+            line("region", vip.region() + ", from " + orDash(vip.regionFrom()));
         }
-        if (isSet(vip, "region")) {
-            line("region", text(vip, "region") + ", from " + text(vip, "regionFrom"));
+        vip.monitors().forEach(this::monitor);
+        for (Status.Readiness report : vip.readiness()) {
+            for (Problem problem : report.problems()) {
+                line(
+                        "not ready",
+                        report.method() + since(report.since()) + ": " + text(problem),
+                        Tone.BAD);
+            }
         }
-        monitors();
-        readiness();
     }
 
     private void reachable() {
-        if (isSet(vip, "reachable")) {
-            JsonObject attempt = vip.getAsJsonObject("reachable");
-            if (attempt.get("ok").getAsBoolean()) {
+        if (vip.reachable() instanceof Status.Reach own) {
+            if (own.ok()) {
                 more(
                         "reachable from here by "
-                                + text(attempt, "via")
+                                + orDash(own.via())
                                 + " in "
-                                + text(attempt, "latencyMs")
+                                + orDash(own.latencyMs())
                                 + " ms",
                         Tone.PLAIN);
             } else {
                 more(
-                        "NOT reachable from here since "
-                                + time(attempt)
-                                + ": "
-                                + text(attempt, "error"),
+                        "NOT reachable from here" + since(own.since()) + ": " + orDash(own.error()),
                         Tone.BAD);
             }
         }
-        for (JsonElement element : status.getAsJsonArray("nodes")) {
-            JsonObject node = element.getAsJsonObject();
-            if (isSet(node, "vipReachable") && !text(node, "id").equals(local)) {
-                JsonObject theirs = node.getAsJsonObject("vipReachable");
-                if (!theirs.get("ok").getAsBoolean()) {
-                    more(
-                            "NOT reachable from node "
-                                    + text(node, "id")
-                                    + " since "
-                                    + time(theirs),
-                            Tone.BAD);
-                }
+        for (Node node : status.nodes()) {
+            if (!status.isLocal(node)
+                    && node.vipReachable() instanceof Status.Reach theirs
+                    && !theirs.ok()) {
+                more("NOT reachable from node " + node.id() + since(theirs.since()), Tone.BAD);
             }
         }
     }
 
-    /// Shows only the monitors with a problem.
-    private void monitors() {
-        if (vip.has("monitors")) {
-            for (JsonElement element : vip.getAsJsonArray("monitors")) {
-                JsonObject monitor = element.getAsJsonObject();
-                if (!text(monitor, "state").equals("ok")) {
-                    line(
-                            "monitor",
-                            text(monitor, "name")
-                                    + "  "
-                                    + text(monitor, "state")
-                                    + " since "
-                                    + time(monitor)
-                                    + ": "
-                                    + code(monitor)
-                                    + text(monitor, "detail")
-                                    + remedy(monitor),
-                            Tone.BAD);
-                }
-            }
+    /// Shows a monitor only if it has a problem. Its detail may have the code and the remedy already.
+    private void monitor(Status.Monitor monitor) {
+        if (monitor.state().equals("ok")) {
+            return;
         }
-    }
-
-    /// Shows what would prevent each method from raising the address here.
-    private void readiness() {
-        if (vip.has("readiness")) {
-            for (JsonElement element : vip.getAsJsonArray("readiness")) {
-                JsonObject report = element.getAsJsonObject();
-                for (JsonElement one : report.getAsJsonArray("problems")) {
-                    JsonObject problem = one.getAsJsonObject();
-                    line(
-                            "not ready",
-                            text(report, "method")
-                                    + " since "
-                                    + time(report)
-                                    + ": "
-                                    + code(problem)
-                                    + text(problem, "cause")
-                                    + remedy(problem),
-                            Tone.BAD);
-                }
-            }
-        }
-    }
-
-    /// Shows nodes with a release that has known problems.
-    private void releases() {
-        for (JsonElement element : status.getAsJsonArray("nodes")) {
-            JsonObject node = element.getAsJsonObject();
-            if (isSet(node, "releaseTrouble")) {
-                line(
-                        "release",
-                        "node "
-                                + text(node, "id")
-                                + ": "
-                                + text(node, "releaseTrouble")
-                                + remedy(node, "releaseTrouble"),
-                        Tone.DOUBTFUL);
-            }
-        }
-    }
-
-    /// Shows data that only clusters of Pgpool-II 3.3 and 3.4 have.
-    private void legacy() {
-        if (status.has("legacy")) {
-            JsonObject legacy = status.getAsJsonObject("legacy");
-            line(
-                    "protocol",
-                    "3  "
-                            + text(legacy, "phase")
-                            + ": "
-                            + text(legacy, "why")
-                            + (legacy.get("lockHolder").getAsBoolean()
-                                    ? "; holds the interlock"
-                                    : "")
-                            + (legacy.get("recovery").getAsBoolean() ? "; online recovery" : ""));
-        }
+        String detail = monitor.detail();
+        String code = monitor.code() == null || detail.startsWith("[") ? "" : monitor.code();
+        String remedy =
+                monitor.remedy() == null || detail.endsWith(monitor.remedy())
+                        ? ""
+                        : monitor.remedy();
+        String state = monitor.name() + "  " + monitor.state() + since(monitor.since());
+        line("monitor", state + ": " + text(new Problem(code, detail, remedy)), Tone.BAD);
     }
 
     /// Shows the availability zone and the hosts outside the cluster, if they are monitored.
     private void surroundings() {
-        if (isSet(status, "zone")) {
-            JsonObject one = status.getAsJsonObject("zone");
-            String messages =
-                    one.getAsJsonArray("messages").asList().stream()
-                            .map(JsonElement::getAsString)
-                            .collect(Collectors.joining("; "));
+        if (status.zone() instanceof Status.Zone one) {
             line(
                     "zone",
-                    text(one, "name")
+                    orDash(one.name())
                             + "  "
-                            + text(one, "state")
-                            + (messages.isEmpty() ? "" : ": " + messages)
-                            + (isSet(one, "error") ? ": " + text(one, "error") : "")
-                            + remedy(one));
+                            + one.state()
+                            + after(": ", String.join("; ", one.messages()))
+                            + after(": ", one.error())
+                            + after("; ", one.remedy()));
         }
-        if (isSet(status, "outside")) {
-            JsonObject outside = status.getAsJsonObject("outside");
-            if (outside.get("reached").getAsBoolean()) {
+        if (status.outside() instanceof Status.Outside outside) {
+            if (outside.reached()) {
                 line("outside", "reached");
             } else {
                 line(
                         "outside",
-                        "CUT OFF since " + time(outside) + ": " + text(outside, "detail"),
+                        "CUT OFF" + since(outside.since()) + ": " + outside.detail(),
                         Tone.BAD);
             }
         }
     }
 
     private void nodes() {
-        TextTable table = new TextTable();
-        table.row("ID", "NODE", "STATE", "ROLE", "LAST HEARD", "KIND");
-        for (JsonElement element : status.getAsJsonArray("nodes")) {
-            JsonObject node = element.getAsJsonObject();
-            boolean down = text(node, "pgpoolUp").equals("false");
-            boolean suspected = isSuspected(node);
+        var table = new TextTable(List.of("ID", "NODE", "STATE", "ROLE", "LAST HEARD", "KIND"));
+        for (Node node : status.nodes()) {
+            boolean down = Boolean.FALSE.equals(node.pgpoolUp());
             boolean explained =
-                    isSet(node, "lostReason")
-                            && !text(node, "lostReason").equals(text(node, "state"));
-            String reason = explained ? " (" + text(node, "lostReason") + ")" : "";
+                    node.lostReason() != null && !node.lostReason().equals(node.state());
             String state =
-                    text(node, "state")
-                            + reason
+                    node.state()
+                            + (explained ? " (" + node.lostReason() + ")" : "")
                             + (down ? ", pgpool DOWN" : "")
-                            + (suspected ? ", suspected" : "");
-            Tone tone =
-                    down || text(node, "role").equals("down")
-                            ? Tone.BAD
-                            : suspected
-                                    ? Tone.DOUBTFUL
-                                    : text(node, "role").equals("active") ? Tone.GOOD : Tone.PLAIN;
-            table.row(
-                    TextTable.Cell.of(text(node, "id")),
-                    TextTable.Cell.of(text(node, "host") + ":" + text(node, "wdPort")),
-                    new TextTable.Cell(state, tone),
-                    TextTable.Cell.of(text(node, "role")),
-                    TextTable.Cell.of(heard(node)),
-                    TextTable.Cell.of(text(node, "kind")));
+                            + (node.isSuspected() ? ", suspected" : "");
+            table.row()
+                    .cell(Integer.toString(node.id()))
+                    .cell(node.host() + ":" + node.wdPort())
+                    .cell(state, down ? Tone.BAD : toneOf(node))
+                    .cell(node.role())
+                    .cell(heard(node))
+                    .cell(node.kind());
         }
         table.appendTo(text, WIDTH, 1, colours);
     }
 
-    private void backends() {
-        if (status.getAsJsonArray("backends").isEmpty()) {
+    private static Tone toneOf(Node node) {
+        if (node.role().equals("down")) {
+            return Tone.BAD;
+        }
+        if (node.isSuspected()) {
+            return Tone.DOUBTFUL;
+        }
+        return node.isActive() ? Tone.GOOD : Tone.PLAIN;
+    }
+
+    private String heard(Node node) {
+        if (status.isLocal(node)) {
+            return "this node";
+        }
+        return node.heardMs() == null ? "never" : seconds(node.heardMs()) + " ago";
+    }
+
+    private void backends(BackendAnswers answers) {
+        if (status.backends().isEmpty()) {
             return;
         }
-        TextTable table = new TextTable();
-        List<JsonObject> backends =
-                status.getAsJsonArray("backends").asList().stream()
-                        .map(JsonElement::getAsJsonObject)
-                        .toList();
-        boolean managed = backends.stream().anyMatch(one -> ReplicationText.of(one).isPresent());
-        List<String> more = managed ? ReplicationText.HEADS : List.of();
-        table.row(
-                Stream.concat(Stream.of("ID", "BACKEND", "STATUS", "ROLE"), more.stream())
-                        .toArray(String[]::new));
-        for (JsonObject backend : backends) {
-            String state = text(backend, "status");
-            boolean silent = text(backend, BackendAnswers.MEMBER).equals("false");
-            boolean bad = silent || state.equals("down") || state.equals("quarantine");
-            List<TextTable.Cell> cells =
-                    new ArrayList<>(
-                            List.of(
-                                    TextTable.Cell.of(text(backend, "id")),
-                                    TextTable.Cell.of(
-                                            text(backend, "host") + ":" + text(backend, "port")),
-                                    new TextTable.Cell(
-                                            plain(state) + (silent ? ", but NO ANSWER" : ""),
-                                            bad ? Tone.BAD : Tone.PLAIN),
-                                    TextTable.Cell.of(text(backend, "role"))));
-            cells.addAll(
-                    ReplicationText.of(backend)
-                            .map(ReplicationText::cells)
-                            .orElseGet(
-                                    () -> more.stream().map(_ -> TextTable.Cell.of("-")).toList()));
-            table.row(cells.toArray(TextTable.Cell[]::new));
+        boolean managed = status.backends().stream().anyMatch(one -> one.replication() != null);
+        List<String> heads = new ArrayList<>(List.of("ID", "BACKEND", "STATUS", "ROLE"));
+        if (managed) {
+            heads.addAll(List.of("TIMELINE", "REPLICATION", "LAG", "SLOT"));
+        }
+        var table = new TextTable(heads);
+        for (Backend backend : status.backends()) {
+            String state =
+                    (backend.isAttached() ? "up" : backend.status())
+                            + (answers.isSilent(backend) ? ", but NO ANSWER" : "");
+            table.row()
+                    .cell(Integer.toString(backend.id()))
+                    .cell(backend.host() + ":" + backend.port())
+                    .cell(state, answers.isBad(backend) ? Tone.BAD : Tone.PLAIN)
+                    .cell(backend.role());
+            if (backend.replication() instanceof Status.Replication known) {
+                boolean works = known.streaming() || known.state().equals("primary");
+                table.cell(orDash(known.timeline()))
+                        .cell(doing(known), works ? Tone.PLAIN : Tone.DOUBTFUL)
+                        .cell(backend.lagBytes() == null ? "-" : bytes(backend.lagBytes()))
+                        .cell(orDash(known.slot()));
+            } else if (managed) {
+                table.cell("-").cell("-").cell("-").cell("-");
+            }
         }
         text.append('\n');
         table.appendTo(text, managed ? 2 * WIDTH : WIDTH, 1, colours);
-        if (isSet(status, "noPrimary")) {
-            line("no primary", text(status, "noPrimary"), Tone.BAD);
+        if (status.noPrimary() != null) {
+            line("no primary", status.noPrimary(), Tone.BAD);
         }
-        for (JsonObject backend : backends) {
-            ReplicationText.of(backend)
-                    .flatMap(ReplicationText::trouble)
+        for (Backend backend : status.backends()) {
+            backend.trouble()
                     .ifPresent(trouble -> {
-                        line("backend " + text(backend, "id"), trouble.cause(), Tone.BAD);
+                        line("backend " + backend.id(), trouble.cause(), Tone.BAD);
                         if (!trouble.remedy().isEmpty()) {
                             more(trouble.remedy(), Tone.PLAIN);
                         }
@@ -390,9 +313,16 @@ final class StatusText {
         }
     }
 
-    /// Pgpool-II calls an attached backend "waiting" until a client has used it.
-    private static String plain(String status) {
-        return status.equals("waiting") ? "up" : status;
+    private static String doing(Status.Replication known) {
+        String follows =
+                known.follows() == null ? "streams from elsewhere" : "follows " + known.follows();
+        return switch (known.state()) {
+            case "primary" -> "writes";
+            case "standby" -> known.streaming() ? follows : "receives nothing";
+            case "crashed-primary", "crashed-standby" -> "crashed";
+            case "unknown" -> "no answer";
+            default -> known.state().replace('-', ' ');
+        };
     }
 
     private void warnings(List<HistoryEntry> warnings) {
@@ -408,47 +338,41 @@ final class StatusText {
         }
     }
 
-    /// The time since the last sign of life from a node. A daemon of an older version only reports the last packet, and
-    /// a healthy standby may not send one for minutes.
-    private String heard(JsonObject node) {
-        if (text(node, "id").equals(local)) {
-            return "this node";
+    private static String text(Problem problem) {
+        String code = problem.code().isEmpty() ? "" : "[" + problem.code() + "] ";
+        return code + problem.cause() + after("; ", problem.remedy());
+    }
+
+    /// The text behind its separator; nothing if there is no text.
+    private static String after(String separator, @Nullable String text) {
+        return text == null || text.isEmpty() ? "" : separator + text;
+    }
+
+    private static String orDash(@Nullable Object value) {
+        return Objects.toString(value, "-");
+    }
+
+    private static String seconds(long millis) {
+        return String.format(Locale.ROOT, "%.1f s", millis / 1e3);
+    }
+
+    private static String bytes(long count) {
+        int unit = 0;
+        long rest = count;
+        while (rest >= 10_240 && unit < UNITS.size() - 1) {
+            rest >>= 10;
+            unit++;
         }
-        JsonElement heard = node.has("heardMs") ? node.get("heardMs") : node.get("lastHeardMs");
-        return heard.isJsonNull() ? "never" : seconds(heard) + " ago";
+        return rest + " " + UNITS.get(unit);
     }
 
-    private static boolean isSuspected(JsonObject node) {
-        return isSet(node, "suspicion")
-                && node.getAsJsonObject("suspicion").get("suspected").getAsBoolean();
-    }
-
-    private static String code(JsonObject problem) {
-        String code = text(problem, "code");
-        return code.equals("-") || text(problem, "detail").startsWith("[") ? "" : "[" + code + "] ";
-    }
-
-    private static String remedy(JsonObject problem) {
-        String remedy = text(problem, "remedy");
-        return remedy.equals("-") || text(problem, "detail").endsWith(remedy) ? "" : "; " + remedy;
-    }
-
-    /// The remedy for a problem, from the member beside it.
-    private static String remedy(JsonObject object, String name) {
-        return isSet(object, name + "Remedy") ? "; " + text(object, name + "Remedy") : "";
-    }
-
-    private static String seconds(JsonElement millis) {
-        return String.format(Locale.ROOT, "%.1f s", millis.getAsLong() / 1e3);
-    }
-
-    /// The member `since` as local time, in whole seconds.
-    private String time(JsonObject object) {
-        String since = text(object, "since");
+    /// " since " and the local time, in whole seconds.
+    private String since(@Nullable String moment) {
+        String written = orDash(moment);
         try {
-            return TIME.format(Instant.parse(since).atZone(zone));
+            return " since " + TIME.format(Instant.parse(written).atZone(zone));
         } catch (DateTimeParseException _) {
-            return since;
+            return " since " + written;
         }
     }
 
@@ -460,7 +384,7 @@ final class StatusText {
     private void line(String label, String value, Tone tone) {
         text.append(label).append(" ".repeat(LABEL - label.length()));
         StringBuilder row = new StringBuilder();
-        for (String word : value.split(" ", -1)) {
+        for (String word : Terminal.harmless(value).split(" ", -1)) {
             if (!row.isEmpty() && LABEL + row.length() + 1 + word.length() > WIDTH) {
                 text.append(tone.paint(row.toString(), colours)).append('\n');
                 text.append(" ".repeat(LABEL));
@@ -473,17 +397,5 @@ final class StatusText {
 
     private void more(String value, Tone tone) {
         line("", value, tone);
-    }
-
-    private static boolean isSet(JsonObject object, String name) {
-        JsonElement value = object.get(name);
-        return value != null && !value.isJsonNull();
-    }
-
-    /// The value of a member without control characters, because a node's name could otherwise change the terminal.
-    private static String text(JsonObject object, String name) {
-        return isSet(object, name)
-                ? object.get(name).getAsString().replaceAll("\\p{Cc}", "?")
-                : "-";
     }
 }

@@ -4,9 +4,11 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import picocli.CommandLine.Command;
@@ -52,7 +54,7 @@ final class SwitchoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        int oldLeader = leaderOf(status());
+        int oldLeader = status().leaderId();
         if (to != null && to == oldLeader) {
             return Answers.print(spec, ControlAnswer.done("node " + to + " leads already"));
         }
@@ -71,8 +73,8 @@ final class SwitchoverCommand implements Callable<Integer> {
         boolean left = false;
         String missing = "";
         while (System.nanoTime() < end) {
-            JsonObject status = status();
-            int leader = leaderOf(status);
+            Status status = status();
+            int leader = status.leaderId();
             if (left && leader == oldLeader && isComplete(status, leader)) {
                 throw new IOException(
                         "node "
@@ -118,11 +120,11 @@ final class SwitchoverCommand implements Callable<Integer> {
     }
 
     /// The state of the virtual IP. The local node knows it for itself; another node reports it with its takeover.
-    private Vip vipOf(int leader, JsonObject status) throws Exception {
-        if (status.getAsJsonObject("vip").get("method").getAsString().equals("none")) {
+    private Vip vipOf(int leader, Status status) throws Exception {
+        if (status.vip().method().equals("none")) {
             return Vip.NONE_OR_UNKNOWN;
         }
-        if (status.getAsJsonObject("local").get("id").getAsInt() == leader) {
+        if (status.local().id() == leader) {
             return Vip.UP;
         }
         ControlAnswer told = daemon.ask(new ControlRequest.Explain(1, false));
@@ -136,7 +138,7 @@ final class SwitchoverCommand implements Callable<Integer> {
                 return Vip.NONE_OR_UNKNOWN;
             }
         }
-        long term = status.getAsJsonObject("leader").get("term").getAsLong();
+        long term = Objects.requireNonNull(status.leader()).term();
         boolean thisOne =
                 takeover.get("to").getAsInt() == leader && takeover.get("term").getAsLong() >= term;
         return thisOne && takeover.getAsJsonObject("phasesUs").has("acquire")
@@ -144,26 +146,18 @@ final class SwitchoverCommand implements Callable<Integer> {
                 : Vip.NOT_YET;
     }
 
-    private JsonObject status() throws Exception {
+    private Status status() throws Exception {
         ControlAnswer answer = daemon.ask(new ControlRequest.Status(), STATUS_LIMIT);
         if (!answer.done()) {
             throw new IOException(answer.text());
         }
-        return answer.data().getAsJsonObject();
+        return Status.of(answer.data());
     }
 
-    private static int leaderOf(JsonObject status) {
-        return status.get("leader").isJsonNull()
-                ? -1
-                : status.getAsJsonObject("leader").get("id").getAsInt();
-    }
-
-    private static boolean isComplete(JsonObject status, int leader) {
-        JsonObject vip = status.getAsJsonObject("vip");
-        boolean here = vip.get("held").getAsBoolean();
-        boolean quorum = status.getAsJsonObject("quorum").get("code").getAsInt() >= 0;
-        boolean isUs = status.getAsJsonObject("local").get("id").getAsInt() == leader;
-        boolean settled = isUs ? here && vip.get("phase").getAsString().equals("escalated") : !here;
-        return quorum && settled;
+    private static boolean isComplete(Status status, int leader) {
+        Status.Vip vip = status.vip();
+        boolean settled =
+                status.local().id() == leader ? vip.held() && vip.isRaised() : !vip.held();
+        return status.quorum().exists() && settled;
     }
 }

@@ -27,6 +27,11 @@ final class Terminal {
                 && !System.getenv().getOrDefault("TERM", "dumb").equals("dumb");
     }
 
+    /// The text without control characters, by which a node's name could otherwise change the terminal.
+    static String harmless(String text) {
+        return text.replaceAll("\\p{Cc}", "?");
+    }
+
     /// Shows what the command waits for, and for how long, until the result is closed.
     static Waiting waiting(String what) {
         return new Waiting(isThere() ? say(System.err, what) : null);

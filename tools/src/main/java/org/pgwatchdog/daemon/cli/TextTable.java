@@ -9,18 +9,26 @@ final class TextTable {
 
     private final List<List<Cell>> rows = new ArrayList<>();
 
-    record Cell(String text, Tone tone) {
-        static Cell of(String text) {
-            return new Cell(text, Tone.PLAIN);
-        }
+    private record Cell(String text, Tone tone) {}
+
+    TextTable(List<String> heads) {
+        row();
+        heads.forEach(this::cell);
     }
 
-    void row(Cell... cells) {
-        rows.add(List.of(cells));
+    /// Begins a row, which must get a cell for each head.
+    TextTable row() {
+        rows.add(new ArrayList<>());
+        return this;
     }
 
-    void row(String... cells) {
-        rows.add(List.of(cells).stream().map(Cell::of).toList());
+    TextTable cell(String text) {
+        return cell(text, Tone.PLAIN);
+    }
+
+    TextTable cell(String text, Tone tone) {
+        rows.getLast().add(new Cell(Terminal.harmless(text), tone));
+        return this;
     }
 
     /// @param shrinks the column whose texts are shortened with an ellipsis if a row would be longer than `width`

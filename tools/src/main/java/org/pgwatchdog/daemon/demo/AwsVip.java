@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.pgwatchdog.daemon.client.Status;
 
 /// The virtual IP as an AWS route. The AWS stand-in simulates one instance per node, each in its own zone, and a client
 /// subnet whose route table leads to one of them. The client's connections go through the stand-in, which looks up that
@@ -71,13 +72,9 @@ final class AwsVip implements DemoVip {
     /// Whether the node has checked its readiness once. Its connections to AWS are open then, even if an answer came
     /// too late for that check. The next check is an hour away.
     @Override
-    public boolean isPrepared(JsonObject status) {
-        for (JsonElement element : status.getAsJsonObject("vip").getAsJsonArray("readiness")) {
-            if (element.getAsJsonObject().get("method").getAsString().equals("aws_route_table")) {
-                return true;
-            }
-        }
-        return false;
+    public boolean isPrepared(Status status) {
+        return status.vip().readiness().stream()
+                .anyMatch(one -> one.method().equals("aws_route_table"));
     }
 
     @Override

@@ -1,12 +1,12 @@
 package org.pgwatchdog.daemon.demo;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.daemon.client.Status;
 
 /// The cluster of the demonstration: three nodes in their own processes, each beside its PostgreSQL server, and a
 /// substitute for the virtual IP, all on loopback.
@@ -69,7 +69,7 @@ final class DemoCluster implements AutoCloseable {
         Optional<DemoNode> leader = Optional.empty();
         int standbys = 0;
         for (DemoNode node : nodes) {
-            String role = node.isAlive() ? node.status().map(this::roleOf).orElse("") : "";
+            String role = node.isAlive() ? node.daemon().status().map(this::roleOf).orElse("") : "";
             if (role.equals("holder")) {
                 leader = Optional.of(node);
             } else if (role.equals("standby")) {
@@ -103,13 +103,12 @@ final class DemoCluster implements AutoCloseable {
         vip.close();
     }
 
-    private String roleOf(JsonObject status) {
+    private String roleOf(Status status) {
         if (!vip.isPrepared(status)) {
             return "";
         }
-        String role = status.getAsJsonObject("local").get("role").getAsString();
-        boolean held = status.getAsJsonObject("vip").get("held").getAsBoolean();
-        return role.equals("active") && held ? "holder" : role;
+        String role = status.local().role();
+        return role.equals("active") && status.vip().held() ? "holder" : role;
     }
 
     private String configOf(int id, Path own) {

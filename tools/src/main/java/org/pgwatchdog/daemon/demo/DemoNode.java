@@ -1,7 +1,5 @@
 package org.pgwatchdog.daemon.demo;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,17 +10,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.daemon.control.ControlAnswer;
-import org.pgwatchdog.daemon.control.ControlClient;
-import org.pgwatchdog.daemon.control.ControlRequest;
+import org.pgwatchdog.daemon.client.LocalDaemon;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.control.ControlSocketPath;
-import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.daemon.wiring.VipGuards;
 
 /// One node of the demonstration: a process with the real daemon, and a relay that replaces its pgpool. Both end
 /// together.
 final class DemoNode {
-    private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+
     private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
 
     private final int id;
@@ -54,7 +50,7 @@ final class DemoNode {
 
     /// Starts the relay and the process.
     void start() throws IOException {
-        pool = new TcpRelay(ports.pool(id), this::primary);
+        pool = new TcpRelay(ports.pool(id), this::target);
         List<String> command = new ArrayList<>(java);
         command.addAll(List.of("run", "-f", config.toString(), "--node-id", String.valueOf(id)));
         ProcessBuilder builder = new ProcessBuilder(command);
@@ -68,18 +64,23 @@ final class DemoNode {
     }
 
     /// Where a new client is led: to the primary that this node knows now.
-    private TcpRelay.Target primary() {
-        return databases().stream()
-                .filter(DemoDatabase::isPrimary)
-                .<TcpRelay.Target>map(
-                        one -> new TcpRelay.Target.Port(postgres.server(one.id()).port()))
-                .findFirst()
+    private TcpRelay.Target target() {
+        return primary()
+                .<TcpRelay.Target>map(one -> new TcpRelay.Target.Port(postgres.server(one).port()))
                 .orElseGet(TcpRelay.Target.Nowhere::new);
     }
 
     /// The databases as this node sees them; none if it does not answer.
-    List<DemoDatabase> databases() {
-        return status().map(DemoDatabase::allOf).orElse(List.of());
+    List<Status.Backend> databases() {
+        return daemon().status().map(Status::backends).orElse(List.of());
+    }
+
+    /// The number of the attached primary that this node knows.
+    Optional<Integer> primary() {
+        return databases().stream()
+                .filter(one -> one.isAttached() && one.isPrimary())
+                .map(Status.Backend::id)
+                .findFirst();
     }
 
     /// Hides the AWS credentials of the current user from the daemon.
@@ -121,20 +122,9 @@ final class DemoNode {
         }
     }
 
-    /// The node's status document; empty if it does not answer.
-    Optional<JsonObject> status() {
-        return ask(new ControlRequest.Status()).map(JsonElement::getAsJsonObject);
-    }
-
-    /// The node's event history; empty if it does not answer.
-    List<HistoryEntry> history() {
-        List<HistoryEntry> entries = new ArrayList<>();
-        ask(new ControlRequest.Events(false))
-                .ifPresent(all ->
-                        all.getAsJsonArray()
-                                .forEach(one ->
-                                        entries.add(HistoryEntry.fromJson(one.getAsJsonObject()))));
-        return entries;
+    /// It does not answer before the start and after the end.
+    LocalDaemon daemon() {
+        return new LocalDaemon(ControlSocketPath.of(directory, ports.watchdog(id)));
     }
 
     /// The last lines of the node's log.
@@ -144,16 +134,6 @@ final class DemoNode {
             return String.join("\n", lines.subList(Math.max(0, lines.size() - 10), lines.size()));
         } catch (IOException none) {
             return "no log: " + none.getMessage();
-        }
-    }
-
-    private Optional<JsonElement> ask(ControlRequest request) {
-        Path socket = ControlSocketPath.of(directory, ports.watchdog(id));
-        try {
-            ControlAnswer answer = ControlClient.exchange(socket, request, ANSWER_LIMIT);
-            return answer.done() ? Optional.of(answer.data()) : Optional.empty();
-        } catch (IOException _) {
-            return Optional.empty(); // Not started yet, or ended; the caller tries again.
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 
 /// What the acts of the demonstration share: the cluster, the screen, and waiting for the one while telling the other.
@@ -47,19 +48,22 @@ record DemoStage(PrintStream out, DemoCluster cluster) {
                 FORM_LIMIT,
                 "the standbys did not follow a primary",
                 () ->
-                        leader.databases().stream().filter(DemoDatabase::isStandby).count()
+                        leader.databases().stream().filter(DemoStage::isStandby).count()
                                 == DemoCluster.NODES - 1);
         return awaitPrimary(leader);
     }
 
+    /// Whether it is attached, and streams through the slot that pgwatchdog has made for it.
+    static boolean isStandby(Status.Backend database) {
+        return database.isAttached()
+                && database.replication() instanceof Status.Replication known
+                && known.streaming()
+                && known.slot() != null;
+    }
+
     /// Waits until the node knows a primary, and returns its number.
     int awaitPrimary(DemoNode node) throws IOException, InterruptedException {
-        return await(
-                        TAKEOVER_LIMIT,
-                        "there was no primary",
-                        "no primary yet",
-                        () -> node.databases().stream().filter(DemoDatabase::isPrimary).findFirst())
-                .id();
+        return await(TAKEOVER_LIMIT, "there was no primary", "no primary yet", node::primary);
     }
 
     /// Waits until the client is served again, and says how long it was not.
@@ -78,7 +82,7 @@ record DemoStage(PrintStream out, DemoCluster cluster) {
         DemoTimeline timeline = new DemoTimeline(killed);
         timeline.add(killed, "demo", "kill -9");
         for (DemoNode node : cluster.nodes()) {
-            List<HistoryEntry> history = node.isAlive() ? node.history() : List.of();
+            List<HistoryEntry> history = node.isAlive() ? node.daemon().history() : List.of();
             history.stream()
                     .filter(shown)
                     .forEach(entry -> timeline.add(entry.at(), "node " + node.id(), entry.text()));

@@ -1,8 +1,8 @@
 package org.pgwatchdog.daemon.demo;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.List;
+import org.pgwatchdog.daemon.client.Status;
 
 /// The virtual IP of the demonstration: the port for the client, and the configuration by which the nodes move the
 /// address.
@@ -14,7 +14,7 @@ interface DemoVip extends AutoCloseable {
     List<String> settings(int node);
 
     /// Whether a node with this status is prepared for a takeover.
-    boolean isPrepared(JsonObject status);
+    boolean isPrepared(Status status);
 
     /// Adds the events of the move to the timeline.
     void addTo(DemoTimeline timeline) throws IOException;

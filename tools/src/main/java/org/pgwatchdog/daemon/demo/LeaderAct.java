@@ -3,13 +3,12 @@ package org.pgwatchdog.daemon.demo;
 import static org.pgwatchdog.daemon.demo.DemoStage.FORM_LIMIT;
 import static org.pgwatchdog.daemon.demo.DemoStage.TAKEOVER_LIMIT;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.Set;
 import org.pgwatchdog.core.effect.NoticeCode;
+import org.pgwatchdog.daemon.client.Status;
 
 /// The first act of the demonstration: the leader is killed, another node takes over, and the killed one comes back.
 record LeaderAct(DemoStage stage, Prober prober) {
@@ -34,7 +33,13 @@ record LeaderAct(DemoStage stage, Prober prober) {
                 stage.timeline(prober, killed, entry -> !DETAILS.contains(entry.code()));
         stage.cluster().vip().addTo(timeline);
         timeline.lines().forEach(stage.out()::println);
-        String phases = successor.status().flatMap(LeaderAct::phases).orElse("");
+        String phases =
+                successor
+                        .daemon()
+                        .status()
+                        .map(Status::lastTakeover)
+                        .map(LeaderAct::phases)
+                        .orElse("");
         return "  Node %d was killed, node %d took over:\n%s    the client was without an answer for %s."
                 .formatted(leader.id(), successor.id(), phases, pause);
     }
@@ -56,19 +61,12 @@ record LeaderAct(DemoStage stage, Prober prober) {
         return leader;
     }
 
-    /// One line of the summary, with its end.
-    private static Optional<String> phases(JsonObject status) {
-        if (!(status.get("lastTakeover") instanceof JsonObject takeover)) {
-            return Optional.empty();
-        }
-        JsonObject phases = takeover.getAsJsonObject("phasesMs");
-        return phases.get("acquire").isJsonNull()
-                ? Optional.empty()
-                : Optional.of(
-                        "    noticed after %d ms, elected in %d ms, virtual IP moved in %d ms;\n"
-                                .formatted(
-                                        phases.get("detect").getAsLong(),
-                                        phases.get("elect").getAsLong(),
-                                        phases.get("acquire").getAsLong()));
+    /// One line of the summary, with its end; nothing unless the virtual IP has moved.
+    private static String phases(Status.Takeover takeover) {
+        Status.Phases took = takeover.phasesMs();
+        return took.acquire() == null
+                ? ""
+                : "    noticed after %d ms, elected in %d ms, virtual IP moved in %d ms;\n"
+                        .formatted(took.detect(), took.elect(), took.acquire());
     }
 }

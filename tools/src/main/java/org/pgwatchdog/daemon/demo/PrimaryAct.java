@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import org.pgwatchdog.core.effect.NoticeCode;
+import org.pgwatchdog.daemon.client.Status;
 
 /// The second act of the demonstration: the primary is killed, a standby is promoted, and the old primary follows it.
 record PrimaryAct(DemoStage stage, Prober prober) {
@@ -14,6 +15,10 @@ record PrimaryAct(DemoStage stage, Prober prober) {
                     NoticeCode.FAILOVER_STARTED.name(),
                     NoticeCode.FAILOVER_ENDED.name(),
                     "REPLICATION");
+
+    /// Troubles that an installation without `pg_rewind`, or a host that cannot start the server, does not get over.
+    private static final Set<String> LASTING =
+            Set.of("rewind-refused", "rewind-failed", "start-failed");
 
     /// Shows the failover, and returns the lines for the summary.
     String kill(DemoNode leader) throws IOException, InterruptedException {
@@ -26,7 +31,7 @@ record PrimaryAct(DemoStage stage, Prober prober) {
         postmaster.destroyForcibly();
         String pause = stage.awaitClient(prober, killed);
         int successor = stage.awaitPrimary(leader);
-        DemoDatabase former =
+        Status.Backend former =
                 stage.await(
                         DemoStage.TAKEOVER_LIMIT,
                         "the old primary did not come back",
@@ -36,7 +41,7 @@ record PrimaryAct(DemoStage stage, Prober prober) {
                 .lines()
                 .forEach(stage.out()::println);
         String end =
-                former.obstacle()
+                obstacle(former)
                         .map(why ->
                                 "the old primary cannot come back by itself on this machine: "
                                         + why)
@@ -46,9 +51,17 @@ record PrimaryAct(DemoStage stage, Prober prober) {
     }
 
     /// The database as its own node sees it, once it is a standby or is known not to become one.
-    private Optional<DemoDatabase> settled(int id) {
+    private Optional<Status.Backend> settled(int id) {
         return stage.cluster().node(id).databases().stream()
-                .filter(one -> one.id() == id && (one.isStandby() || one.obstacle().isPresent()))
+                .filter(one ->
+                        one.id() == id && (DemoStage.isStandby(one) || obstacle(one).isPresent()))
                 .findFirst();
+    }
+
+    /// Why it will not be a standby without an operator.
+    private static Optional<String> obstacle(Status.Backend database) {
+        return database.trouble()
+                .filter(one -> LASTING.contains(one.code()))
+                .map(Status.Problem::cause);
     }
 }

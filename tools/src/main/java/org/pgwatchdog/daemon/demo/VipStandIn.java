@@ -1,6 +1,5 @@
 package org.pgwatchdog.daemon.demo;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
@@ -10,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.pgwatchdog.daemon.client.Status;
 
 /// Replaces the virtual IP on machines where the user may not add an address: a loopback port that leads to the node
 /// whose `if_up_cmd` ran last. The commands are small scripts that write the node's id into a file, or remove the file
@@ -79,7 +79,7 @@ final class VipStandIn implements DemoVip {
     }
 
     @Override
-    public boolean isPrepared(JsonObject status) {
+    public boolean isPrepared(Status status) {
         return true;
     }
 

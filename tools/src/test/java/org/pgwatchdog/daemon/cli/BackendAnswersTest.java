@@ -2,34 +2,29 @@ package org.pgwatchdog.daemon.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.stream.StreamSupport;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.daemon.FreePorts;
+import org.pgwatchdog.daemon.client.Status;
 
 final class BackendAnswersTest {
     @Test
     void attachedBackendsAreAskedForAnAnswer() throws Exception {
         try (ServerSocket living = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
             Thread.ofVirtual().start(() -> greet(living));
-            JsonArray backends = new JsonArray();
-            backends.add(backend("waiting", "127.0.0.1", living.getLocalPort()));
-            backends.add(backend("up", "127.0.0.1", FreePorts.next()));
-            backends.add(backend("down", "127.0.0.1", FreePorts.next()));
-            backends.add(backend("up", "/var/run/postgresql", 5432));
-            JsonObject status = new JsonObject();
-            status.add("backends", backends);
+            List<Status.Backend> backends =
+                    List.of(
+                            backend(0, "waiting", "127.0.0.1", living.getLocalPort()),
+                            backend(1, "up", "127.0.0.1", FreePorts.next()),
+                            backend(2, "down", "127.0.0.1", FreePorts.next()),
+                            backend(3, "up", "/var/run/postgresql", 5432));
 
-            BackendAnswers.addTo(status);
-
-            assertThat(StreamSupport.stream(backends.spliterator(), false))
-                    .extracting(one -> String.valueOf(one.getAsJsonObject().get("answers")))
-                    .containsExactly("true", "false", "null", "null");
+            assertThat(BackendAnswers.of(backends).byId()).isEqualTo(Map.of(0, true, 1, false));
         }
     }
 
@@ -43,11 +38,7 @@ final class BackendAnswersTest {
         }
     }
 
-    private static JsonObject backend(String status, String host, int port) {
-        JsonObject backend = new JsonObject();
-        backend.addProperty("status", status);
-        backend.addProperty("host", host);
-        backend.addProperty("port", port);
-        return backend;
+    private static Status.Backend backend(int id, String status, String host, int port) {
+        return new Status.Backend(id, host, port, status, "standby", null, null);
     }
 }

@@ -7,8 +7,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.effect.NoticeLevel;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 
@@ -17,11 +19,17 @@ class BackendTroubleTest {
 
     @Test
     void thePrimaryCountsMost() {
-        assertThat(of("{status:up,role:primary,answers:true},{status:waiting,role:standby}"))
+        assertThat(
+                        of(
+                                "{id:0,status:up,role:primary},{id:1,status:waiting,role:standby}",
+                                Map.of(0, true)))
                 .isEqualTo(BackendTrouble.NONE);
         assertThat(of("{status:up,role:primary},{status:down,role:standby}"))
                 .isEqualTo(BackendTrouble.SOME);
-        assertThat(of("{status:up,role:primary,answers:false},{status:up,role:standby}"))
+        assertThat(
+                        of(
+                                "{id:0,status:up,role:primary},{id:1,status:up,role:standby}",
+                                Map.of(0, false)))
                 .isEqualTo(BackendTrouble.NO_PRIMARY);
         assertThat(of("{status:down,role:standby},{status:up,role:standby}"))
                 .isEqualTo(BackendTrouble.NO_PRIMARY);
@@ -60,7 +68,11 @@ class BackendTroubleTest {
     }
 
     private static BackendTrouble of(String backends) {
-        return BackendTrouble.in(
-                JsonParser.parseString("{backends:[" + backends + "]}").getAsJsonObject());
+        return of(backends, Map.of());
+    }
+
+    private static BackendTrouble of(String backends, Map<Integer, Boolean> answers) {
+        Status status = Status.of(JsonParser.parseString("{backends:[" + backends + "]}"));
+        return BackendTrouble.in(status.backends(), new BackendAnswers(answers));
     }
 }

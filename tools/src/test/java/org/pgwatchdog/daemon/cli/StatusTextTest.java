@@ -7,8 +7,10 @@ import com.google.gson.JsonParser;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.effect.NoticeLevel;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 
@@ -212,8 +214,8 @@ class StatusTextTest {
     void coloursMoveNoColumn() {
         var status =
                 JsonParser.parseString(json("null", "null", "null", "[" + node(1, "null") + "]"));
-        String plain = StatusText.of(status.getAsJsonObject(), List.of(), false, ZoneOffset.UTC);
-        String coloured = StatusText.of(status.getAsJsonObject(), List.of(), true, ZoneOffset.UTC);
+        String plain = text(status.getAsJsonObject(), List.of(), false);
+        String coloured = text(status.getAsJsonObject(), List.of(), true);
 
         assertThat(plain).doesNotContain("\033");
         assertThat(coloured).contains("\033[31mnone\033[0m");
@@ -237,7 +239,7 @@ class StatusTextTest {
         var status = JsonParser.parseString(json("null", "null", "null", "[]")).getAsJsonObject();
         List<HistoryEntry> warnings = LatestWarnings.among(history.entries(), now);
 
-        assertThat(StatusText.of(status, warnings, false, ZoneOffset.UTC))
+        assertThat(text(status, warnings, false))
                 .endsWith(
                         """
 
@@ -274,9 +276,51 @@ class StatusTextTest {
                 JsonParser.parseString(
                         "[{\"id\":0,\"host\":\"db\",\"port\":5432,\"status\":\"waiting\",\"role\":\"primary\"}]"));
 
-        assertThat(StatusText.of(status, List.of(), false, ZoneOffset.UTC))
+        assertThat(text(status, List.of(), false))
                 .contains("problem   node 0 refuses this node")
                 .containsPattern("db:5432 +up +primary");
+    }
+
+    /// A member whose name is spelt otherwise in [Status] would be left out without a word.
+    @Test
+    void leaderWitnessAndReplicationAreShown() {
+        String status =
+                """
+                {"local":{"id":0,"state":"LEADER","role":"active"},"paused":true,
+                 "leader":{"id":0,"name":"n0","since":"2026-01-31T11:00:00Z","term":7},
+                 "quorum":{"state":"QUORUM EXIST","code":1,"required":2,"members":2,
+                  "witnessStore":{"ready":true,"trouble":null,"supports":true,"behind":true}},
+                 "vip":{"address":"10.0.0.5","method":"address","held":true,"leaseRemainingMs":1830},
+                 "legacy":{"phase":"serving","why":"all answer","lockHolder":true,"recovery":true},
+                 "nodes":[],"noPrimary":"none may be promoted","backends":[
+                  {"id":0,"host":"a","port":5432,"status":"up","role":"standby","lagBytes":20480,
+                   "replication":{"state":"standby","timeline":3,"follows":1,"streaming":true,"slot":"s0"}},
+                  {"id":1,"host":"b","port":5432,"status":"down","role":"standby","lagBytes":null,
+                   "replication":{"state":"crashed-primary","streaming":false,
+                    "trouble":{"code":"start-failed","cause":"it does not start","remedy":"see its log"}}}]}
+                """;
+
+        assertThat(text(status))
+                .isEqualTo(
+                        """
+                        node      0  LEADER (active)
+                        leader    0  "n0" since 2026-01-31 11:00:00, term 7
+                        quorum    QUORUM EXIST (2 of 3 needed)
+                        witness   stands in for the other node
+                                  the other node may have newer data: no failover until it is back
+                        paused    no elections and no moves of the virtual IP until pgwatchdog resume
+                        vip       10.0.0.5  held here (address, lease 1.8 s)
+                        protocol  3  serving: all answer; holds the interlock; online recovery
+
+                        ID  NODE        STATE  ROLE  LAST HEARD  KIND
+
+                        ID  BACKEND     STATUS  ROLE     TIMELINE  REPLICATION  LAG    SLOT
+                        0   a:5432      up      standby  3         follows 1    20 kB  s0
+                        1   b:5432      down    standby  -         crashed      -      -
+                        no primarynone may be promoted
+                        backend 1 it does not start
+                                  see its log\
+                        """);
     }
 
     private static String node(int id, String vipReachable) {
@@ -298,8 +342,12 @@ class StatusTextTest {
     }
 
     private static String text(String status) {
+        return text(JsonParser.parseString(status).getAsJsonObject(), List.of(), false);
+    }
+
+    private static String text(JsonObject status, List<HistoryEntry> warnings, boolean colours) {
         return StatusText.of(
-                JsonParser.parseString(status).getAsJsonObject(), List.of(), false, ZoneOffset.UTC);
+                Status.of(status), new BackendAnswers(Map.of()), warnings, colours, ZoneOffset.UTC);
     }
 
     private static String json(String reachable, String zone, String outside, String nodes) {

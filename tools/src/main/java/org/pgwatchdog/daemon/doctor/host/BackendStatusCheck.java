@@ -5,9 +5,6 @@ import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,17 +16,18 @@ import org.pgwatchdog.bridge.health.BackendSighting;
 import org.pgwatchdog.bridge.health.RoleSurvey;
 import org.pgwatchdog.daemon.bridge.BackendTargets;
 import org.pgwatchdog.daemon.bridge.DatabaseDriver;
+import org.pgwatchdog.daemon.client.LocalDaemon;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
 import org.pgwatchdog.daemon.doctor.check.Result;
 import org.pgwatchdog.daemon.wiring.UserFiles;
 
 /// `backend-status`: the cluster has a primary, and no backend that could serve is left out.
-record BackendStatusCheck(WatchdogSettings settings, DaemonStatus daemon) {
-    private static final String DOWN = "down";
+record BackendStatusCheck(WatchdogSettings settings, LocalDaemon daemon) {
 
     List<CheckFinding> look() {
-        Optional<JsonObject> status = daemon.status();
+        Optional<Status> status = daemon.status();
         Map<Integer, BackendSighting> seen = new TreeMap<>();
         if (status.isPresent()) {
             BackendTargets backends =
@@ -49,29 +47,20 @@ record BackendStatusCheck(WatchdogSettings settings, DaemonStatus daemon) {
 
     /// @param known the status of the running daemon
     /// @param seen what the backends say of themselves
-    static List<CheckFinding> findings(
-            Optional<JsonObject> known, Map<Integer, BackendSighting> seen) {
-        JsonArray backends =
-                known.map(status -> status.getAsJsonArray("backends")).orElseGet(JsonArray::new);
+    static List<CheckFinding> findings(Optional<Status> known, Map<Integer, BackendSighting> seen) {
+        List<Status.Backend> backends = known.map(Status::backends).orElse(List.of());
         if (backends.isEmpty()) {
             return skipped("needs the running daemon, which knows the backend status").alone();
         }
-        boolean served = false;
-        for (JsonElement element : backends) {
-            JsonObject backend = element.getAsJsonObject();
-            served |=
-                    DaemonStatus.text(backend, "role").equals("primary")
-                            && !DaemonStatus.text(backend, "status").equals(DOWN);
-        }
+        boolean served = backends.stream().anyMatch(one -> one.isPrimary() && !one.isDown());
         List<CheckFinding> found = new ArrayList<>();
-        for (JsonElement element : backends) {
-            JsonObject backend = element.getAsJsonObject();
-            BackendSighting sighting = seen.get(backend.get("id").getAsInt());
+        for (Status.Backend backend : backends) {
+            BackendSighting sighting = seen.get(backend.id());
             if (sighting == null) {
                 continue;
             }
             boolean late = sighting.isLate(seen.values());
-            if (DaemonStatus.text(backend, "status").equals(DOWN)) {
+            if (backend.isDown()) {
                 detached(sighting, served, late).ifPresent(found::add);
             } else if (late) {
                 found.add(attachedButLate(sighting.id()));

@@ -4,29 +4,28 @@ import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
-import com.google.gson.JsonObject;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.client.LocalDaemon;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 
 /// `delegate-ip`: all nodes that the running daemon knows have the same virtual IP.
-record DelegateIpCheck(WatchdogSettings settings, DaemonStatus daemon) {
+record DelegateIpCheck(WatchdogSettings settings, LocalDaemon daemon) {
     List<CheckFinding> look() {
-        return finding(
-                        settings.vip().delegateIp().orElse(""),
-                        daemon.status().map(status -> status.getAsJsonObject("vip")))
+        return finding(settings.vip().delegateIp().orElse(""), daemon.status().map(Status::vip))
                 .alone();
     }
 
     /// @param here `delegate_ip` from the configuration files
     /// @param known the member `vip` of the running daemon's status
-    static CheckFinding finding(String here, Optional<JsonObject> known) {
+    static CheckFinding finding(String here, Optional<Status.Vip> known) {
         if (known.isEmpty()) {
             return skipped("needs the running daemon, which knows what the other nodes have");
         }
-        JsonObject vip = known.get();
-        String running = DaemonStatus.text(vip, "address");
+        String running = Objects.requireNonNullElse(known.get().address(), "");
         if (!running.equals(here)) {
             return warn(
                     "the files say delegate_ip = '"
@@ -36,10 +35,9 @@ record DelegateIpCheck(WatchdogSettings settings, DaemonStatus daemon) {
                             + "'",
                     "restart pgwatchdog");
         }
-        String disagreement = DaemonStatus.text(vip, "disagreement");
-
-        return disagreement.isEmpty()
-                ? ok("the same on all nodes that answer")
-                : warn(disagreement, DaemonStatus.text(vip, "disagreementRemedy"));
+        return known.get()
+                .disagreementProblem()
+                .map(problem -> warn(problem.cause(), problem.remedy()))
+                .orElse(ok("the same on all nodes that answer"));
     }
 }

@@ -4,14 +4,14 @@ import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.model.LostReason;
+import org.pgwatchdog.daemon.client.LocalDaemon;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.Check;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 
@@ -22,7 +22,7 @@ final class HeartbeatsCheck {
 
     private HeartbeatsCheck() {}
 
-    static Check of(WatchdogSettings settings, DaemonStatus daemon) {
+    static Check of(WatchdogSettings settings, LocalDaemon daemon) {
         return Check.when(
                 settings.lifecheck().method() == WatchdogSettings.LifecheckMethod.HEARTBEAT
                         && !settings.heartbeat().destinations().isEmpty(),
@@ -32,19 +32,18 @@ final class HeartbeatsCheck {
     }
 
     /// @param known the status of the running daemon
-    static List<CheckFinding> findings(int port, Optional<JsonObject> known) {
+    static List<CheckFinding> findings(int port, Optional<Status> known) {
         if (known.isEmpty()) {
             return skipped("needs the running daemon, which hears them").alone();
         }
-        int local = known.get().getAsJsonObject("local").get("id").getAsInt();
         List<CheckFinding> found = new ArrayList<>();
-        for (JsonElement element : known.get().getAsJsonArray("nodes")) {
-            JsonObject node = element.getAsJsonObject();
-            int id = node.get("id").getAsInt();
-            if (id != local && isSilent(node)) {
+        for (Status.Node node : known.get().nodes()) {
+            if (!known.get().isLocal(node) && isSilent(node)) {
                 found.add(
                         fail(
-                                "node " + id + " is connected, but no heartbeat comes from it",
+                                "node "
+                                        + node.id()
+                                        + " is connected, but no heartbeat comes from it",
                                 "compare wd_authkey on both; if it is the same, open UDP "
                                         + port
                                         + " in this host's firewall (firewall-cmd --permanent --add-port="
@@ -57,19 +56,12 @@ final class HeartbeatsCheck {
                 : found;
     }
 
-    private static boolean isSilent(JsonObject node) {
-        if (DaemonStatus.text(node, "lostReason").equals(LostReason.LIFECHECK.label())) {
-            return DaemonStatus.text(node, "reachable").equals("true");
+    private static boolean isSilent(Status.Node node) {
+        if (LostReason.LIFECHECK.label().equals(node.lostReason())) {
+            return node.reachable();
         }
-        boolean joined =
-                DaemonStatus.text(node, "state").equals("STANDBY")
-                        || DaemonStatus.text(node, "role").equals("active");
-        JsonElement suspicion = node.get("suspicion");
-        boolean everHeard = suspicion != null && suspicion.isJsonObject();
-        String inState = DaemonStatus.text(node, "inStateMs");
-        return joined
-                && (everHeard
-                        ? suspicion.getAsJsonObject().get("suspected").getAsBoolean()
-                        : !inState.isEmpty() && Long.parseLong(inState) > FIRST_MAX.toMillis());
+        boolean joined = node.state().equals("STANDBY") || node.isActive();
+        boolean everHeard = node.suspicion() != null;
+        return joined && (everHeard ? node.isSuspected() : node.inStateMs() > FIRST_MAX.toMillis());
     }
 }

@@ -2,12 +2,13 @@ package org.pgwatchdog.daemon.doctor.host;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 
-import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.client.LocalDaemon;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.Check;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.wiring.VipGuards;
@@ -23,7 +24,7 @@ public final class HostChecks {
         WatchdogSettings settings = subject.settings();
         var node = new NodeChecks(subject);
         var address = new LocalAddressChecks(subject);
-        var daemon = new DaemonStatus(settings);
+        var daemon = LocalDaemon.of(settings);
         var names = new WrittenNames(subject);
         var network = new NetworkChecks(settings);
         var pool = new PoolChecks(subject);
@@ -84,19 +85,18 @@ public final class HostChecks {
     }
 
     /// @param known the status of the running daemon, which knows who refuses it
-    static List<CheckFinding> peers(NetworkChecks network, Optional<JsonObject> known) {
+    static List<CheckFinding> peers(NetworkChecks network, Optional<Status> known) {
         Stream<CheckFinding> refusals =
-                known.map(status -> status.getAsJsonArray("problems")).stream()
-                        .flatMap(problems -> problems.asList().stream())
+                known.map(Status::problems).orElse(List.of()).stream()
                         .map(problem ->
                                 fail(
-                                        problem.getAsString(),
+                                        problem,
                                         "mostly wd_authkey: it must be the same on all nodes"));
         return Stream.concat(refusals, network.peers().stream()).toList();
     }
 
     private static List<Check> databases(
-            WatchdogSettings settings, NetworkChecks network, DaemonStatus daemon) {
+            WatchdogSettings settings, NetworkChecks network, LocalDaemon daemon) {
         BridgeSettings bridge = settings.bridge();
         return List.of(
                 Check.when(

@@ -4,23 +4,24 @@ import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
-import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.daemon.client.LocalDaemon;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 
 /// `pause`: nobody has forgotten to end a pause of the cluster.
-record PauseCheck(DaemonStatus daemon) {
+record PauseCheck(LocalDaemon daemon) {
     List<CheckFinding> look() {
         return finding(daemon.status()).alone();
     }
 
     /// @param status the running daemon's status
-    static CheckFinding finding(Optional<JsonObject> status) {
+    static CheckFinding finding(Optional<Status> status) {
         if (status.isEmpty()) {
             return skipped("needs the running daemon, which knows whether the cluster is paused");
         }
-        return DaemonStatus.text(status.get(), "paused").equals("true")
+        return status.get().paused()
                 ? warn(
                         "the cluster is paused: if the leader fails, no other node takes over",
                         "pgwatchdog resume, when the maintenance is over")

@@ -4,8 +4,6 @@ import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,18 +14,20 @@ import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.FormerDefaults;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.client.LocalDaemon;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.wiring.PoolProgram;
 
 /// `releases`: no node that the running daemon knows has a release with known problems, or takes a missing line for
 /// something else.
-record ReleasesCheck(NodeSubject subject, DaemonStatus daemon) {
+record ReleasesCheck(NodeSubject subject, LocalDaemon daemon) {
     List<CheckFinding> look() {
         WatchdogSettings settings = subject.settings();
         if (settings.peers().protocol() == WatchdogSettings.Protocol.V3) {
             return old(settings.cluster().nodes().size(), !settings.auth().key().isEmpty()).alone();
         }
-        Optional<JsonObject> known = daemon.status();
+        Optional<Status> known = daemon.status();
         List<CheckFinding> found = new ArrayList<>(findings(known));
         defaults(
                         FormerDefaults.missingIn(PgpoolConf.read(subject.files())),
@@ -45,7 +45,7 @@ record ReleasesCheck(NodeSubject subject, DaemonStatus daemon) {
     /// @param missing their defaults, by name
     /// @param isPoolOf42 asked if no daemon runs, which would know the other nodes
     static Optional<CheckFinding> defaults(
-            Map<String, String> missing, Optional<JsonObject> known, BooleanSupplier isPoolOf42) {
+            Map<String, String> missing, Optional<Status> known, BooleanSupplier isPoolOf42) {
         if (missing.isEmpty()
                 || !known.map(ReleasesCheck::hasNativeOf42).orElseGet(isPoolOf42::getAsBoolean)) {
             return Optional.empty();
@@ -62,11 +62,10 @@ record ReleasesCheck(NodeSubject subject, DaemonStatus daemon) {
                                         .collect(Collectors.joining(", "))));
     }
 
-    private static boolean hasNativeOf42(JsonObject status) {
-        return status.getAsJsonArray("nodes").asList().stream()
-                .map(JsonElement::getAsJsonObject)
-                .filter(node -> DaemonStatus.text(node, "kind").equals("native"))
-                .anyMatch(node -> DaemonStatus.text(node, "version").startsWith("4.2"));
+    private static boolean hasNativeOf42(Status status) {
+        return status.nodes().stream()
+                .filter(Status.Node::isNative)
+                .anyMatch(node -> node.version() != null && node.version().startsWith("4.2"));
     }
 
     /// The finding for a cluster of Pgpool-II 3.3 and 3.4, whose protocol does not show which nodes are natives.
@@ -80,21 +79,17 @@ record ReleasesCheck(NodeSubject subject, DaemonStatus daemon) {
     }
 
     /// @param known the status of the running daemon
-    static List<CheckFinding> findings(Optional<JsonObject> known) {
+    static List<CheckFinding> findings(Optional<Status> known) {
         if (known.isEmpty()) {
             return skipped("needs the running daemon, which knows the releases of the other nodes")
                     .alone();
         }
         List<CheckFinding> found = new ArrayList<>();
-        for (JsonElement element : known.get().getAsJsonArray("nodes")) {
-            JsonObject node = element.getAsJsonObject();
-            String trouble = DaemonStatus.text(node, "releaseTrouble");
-            if (!trouble.isEmpty()) {
-                found.add(
-                        warn(
-                                "node " + DaemonStatus.text(node, "id") + ": " + trouble,
-                                DaemonStatus.text(node, "releaseTroubleRemedy")));
-            }
+        for (Status.Node node : known.get().nodes()) {
+            node.releaseProblem()
+                    .map(problem ->
+                            warn("node " + node.id() + ": " + problem.cause(), problem.remedy()))
+                    .ifPresent(found::add);
         }
         return found.isEmpty() ? ok("no known problem with those that answer").alone() : found;
     }

@@ -4,8 +4,6 @@ import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.client.LocalDaemon;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.placement.BackendHosts;
 import org.pgwatchdog.daemon.replication.ReplicationWiring;
@@ -26,10 +26,10 @@ import org.pgwatchdog.replication.Prerequisites;
 import org.pgwatchdog.replication.ReplicationPlan;
 
 /// `replication`: the PostgreSQL of this host can follow each of the others and be rewound, and no backend needs an operator.
-record ReplicationCheck(WatchdogSettings settings, DaemonStatus daemon) {
+record ReplicationCheck(WatchdogSettings settings, LocalDaemon daemon) {
     List<CheckFinding> look() {
         ReplicationPlan plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
-        Optional<JsonObject> status = daemon.status();
+        Optional<Status> status = daemon.status();
         List<CheckFinding> findings =
                 new ArrayList<>(status.map(ReplicationCheck::troubles).orElse(List.of()));
         Map<Integer, LocalServer> servers = ReplicationWiring.serversOf(settings);
@@ -58,26 +58,21 @@ record ReplicationCheck(WatchdogSettings settings, DaemonStatus daemon) {
     }
 
     /// What the running daemon knows of all backends.
-    static List<CheckFinding> troubles(JsonObject status) {
+    static List<CheckFinding> troubles(Status status) {
         List<CheckFinding> findings = new ArrayList<>();
-        for (JsonElement element : status.getAsJsonArray("backends")) {
-            JsonObject backend = element.getAsJsonObject();
-            if (backend.get("replication") instanceof JsonObject known
-                    && known.get("trouble") instanceof JsonObject trouble) {
-                findings.add(
-                        warn(
-                                "backend "
-                                        + DaemonStatus.text(backend, "id")
-                                        + ": "
-                                        + DaemonStatus.text(trouble, "cause"),
-                                DaemonStatus.text(trouble, "remedy")));
-            }
+        for (Status.Backend backend : status.backends()) {
+            backend.trouble()
+                    .map(trouble ->
+                            warn(
+                                    "backend " + backend.id() + ": " + trouble.cause(),
+                                    trouble.remedy()))
+                    .ifPresent(findings::add);
         }
         return findings;
     }
 
     private List<CheckFinding> look(
-            ReplicationPlan plan, int backend, LocalServer server, Optional<JsonObject> status) {
+            ReplicationPlan plan, int backend, LocalServer server, Optional<Status> status) {
         String name = "backend " + backend;
         List<CheckFinding> findings = new ArrayList<>();
         try {
@@ -135,19 +130,17 @@ record ReplicationCheck(WatchdogSettings settings, DaemonStatus daemon) {
     }
 
     /// A backend on whose host there is no node, or only a native one.
-    private OptionalInt withoutDaemon(Optional<JsonObject> status) {
-        Set<String> natives =
-                status.stream()
-                        .flatMap(known -> known.getAsJsonArray("nodes").asList().stream())
-                        .map(JsonElement::getAsJsonObject)
-                        .filter(node -> DaemonStatus.text(node, "kind").equals("native"))
-                        .map(node -> DaemonStatus.text(node, "id"))
+    private OptionalInt withoutDaemon(Optional<Status> status) {
+        Set<Integer> natives =
+                status.map(Status::nodes).orElse(List.of()).stream()
+                        .filter(Status.Node::isNative)
+                        .map(Status.Node::id)
                         .collect(Collectors.toSet());
         return settings.bridge().backends().stream()
                 .filter(BridgeSettings.Backend::isUsed)
                 .filter(backend ->
                         BackendHosts.nodesBeside(backend, settings).stream()
-                                .allMatch(node -> natives.contains(Integer.toString(node.value()))))
+                                .allMatch(node -> natives.contains(node.value())))
                 .mapToInt(BridgeSettings.Backend::id)
                 .findFirst();
     }

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.pgwatchdog.bridge.engine.BackendRole;
 import org.pgwatchdog.bridge.health.BackendSighting;
 import org.pgwatchdog.bridge.health.WalReceiver;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.Result;
 
@@ -124,7 +125,7 @@ class BackendStatusCheckTest {
                         .formatted(status, role, other);
         List<CheckFinding> found =
                 BackendStatusCheck.findings(
-                        Optional.of(JsonParser.parseString(document).getAsJsonObject()),
+                        Optional.of(Status.of(JsonParser.parseString(document))),
                         Map.of(
                                 0,
                                 sighting(0, BackendRole.PRIMARY, WRITTEN, Optional.empty()),

@@ -2,10 +2,10 @@ package org.pgwatchdog.daemon.doctor.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.Result;
 
@@ -38,7 +38,7 @@ class DelegateIpCheckTest {
     }
 
     private static CheckFinding finding(String vip) {
-        JsonObject known = JsonParser.parseString(vip).getAsJsonObject();
+        Status.Vip known = Status.of(JsonParser.parseString("{vip:" + vip + "}")).vip();
         return DelegateIpCheck.finding("10.0.0.5", Optional.of(known));
     }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.Result;
 
@@ -54,6 +55,6 @@ class HeartbeatsCheckTest {
                         + node
                         + "}]}";
         return HeartbeatsCheck.findings(
-                PORT, Optional.of(JsonParser.parseString(status).getAsJsonObject()));
+                PORT, Optional.of(Status.of(JsonParser.parseString(status))));
     }
 }

@@ -2,10 +2,10 @@ package org.pgwatchdog.daemon.doctor.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.Result;
 
@@ -24,7 +24,7 @@ class PauseCheckTest {
     }
 
     private static CheckFinding finding(String status) {
-        JsonObject known = JsonParser.parseString(status).getAsJsonObject();
+        Status known = Status.of(JsonParser.parseString(status));
         return PauseCheck.finding(Optional.of(known));
     }
 }

@@ -2,12 +2,12 @@ package org.pgwatchdog.daemon.doctor.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.Result;
 
@@ -54,14 +54,14 @@ class ReleasesCheckTest {
                 .isEmpty();
     }
 
-    private static Optional<JsonObject> with(String kind, String version) {
+    private static Optional<Status> with(String kind, String version) {
         return Optional.of(
-                JsonParser.parseString("{nodes:[{kind:" + kind + ",version:'" + version + "'}]}")
-                        .getAsJsonObject());
+                Status.of(
+                        JsonParser.parseString(
+                                "{nodes:[{kind:" + kind + ",version:'" + version + "'}]}")));
     }
 
     private static List<CheckFinding> findings(String status) {
-        return ReleasesCheck.findings(
-                Optional.of(JsonParser.parseString(status).getAsJsonObject()));
+        return ReleasesCheck.findings(Optional.of(Status.of(JsonParser.parseString(status))));
     }
 }

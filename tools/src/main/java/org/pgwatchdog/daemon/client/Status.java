@@ -1,0 +1,231 @@
+package org.pgwatchdog.daemon.client;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonElement;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// A daemon's status, as far as the tools use it. [org.pgwatchdog.daemon.status.StatusDocument] writes it and says what
+/// the members mean.
+///
+/// The components have the names of the JSON members, so they must not be renamed. A daemon of an older version lacks
+/// some members: they are null, false or 0 here, and its lists are empty.
+public record Status(
+        Local local,
+        @Nullable Leader leader,
+        Quorum quorum,
+        Vip vip,
+        @Nullable Zone zone,
+        @Nullable Outside outside,
+        boolean paused,
+        List<Node> nodes,
+        @Nullable Legacy legacy,
+        List<Backend> backends,
+        @Nullable String noPrimary,
+        @Nullable Takeover lastTakeover,
+        List<String> problems) {
+    private static final Gson GSON = new Gson();
+
+    public Status {
+        backends = requireNonNullElse(backends, List.of());
+        problems = requireNonNullElse(problems, List.of());
+    }
+
+    /// Reads the data of the daemon's answer.
+    public static Status of(JsonElement json) {
+        return GSON.fromJson(json, Status.class);
+    }
+
+    /// The leader's id; -1 if there is none.
+    public int leaderId() {
+        return leader == null ? -1 : leader.id();
+    }
+
+    public boolean isLocal(Node node) {
+        return node.id() == local.id();
+    }
+
+    public record Local(int id, String state, String role) {}
+
+    public record Leader(int id, String name, String since, long term) {}
+
+    public record Quorum(
+            String state,
+            int code,
+            int required,
+            int members,
+            @Nullable WitnessStore witnessStore) {
+        /// True also on the edge.
+        public boolean exists() {
+            return code >= 0;
+        }
+    }
+
+    public record WitnessStore(
+            boolean ready, @Nullable String trouble, boolean supports, boolean behind) {}
+
+    public record Vip(
+            @Nullable String address,
+            String method,
+            boolean held,
+            @Nullable Long leaseRemainingMs,
+            @Nullable String phase,
+            @Nullable String lastError,
+            @Nullable String disagreement,
+            @Nullable String disagreementRemedy,
+            @Nullable Reach reachable,
+            List<Monitor> monitors,
+            List<Readiness> readiness,
+            @Nullable String region,
+            @Nullable String regionFrom) {
+        public Vip {
+            monitors = requireNonNullElse(monitors, List.of());
+            readiness = requireNonNullElse(readiness, List.of());
+        }
+
+        /// Whether all steps that raise the address have succeeded. It may be held before that.
+        public boolean isRaised() {
+            return "escalated".equals(phase);
+        }
+
+        /// Present if the nodes differ in `delegate_ip`.
+        public Optional<Problem> disagreementProblem() {
+            return Problem.of(disagreement, disagreementRemedy);
+        }
+    }
+
+    /// Whether a node reaches pgpool through the virtual IP.
+    public record Reach(
+            boolean ok,
+            String since,
+            @Nullable Double latencyMs,
+            @Nullable String via,
+            @Nullable String error) {}
+
+    public record Monitor(
+            String name,
+            String state,
+            String since,
+            @Nullable String code,
+            String detail,
+            @Nullable String remedy) {}
+
+    public record Readiness(String method, String since, List<Problem> problems) {}
+
+    public record Zone(
+            @Nullable String name,
+            String state,
+            List<String> messages,
+            @Nullable String error,
+            @Nullable String remedy) {}
+
+    public record Outside(boolean reached, @Nullable String since, String detail) {}
+
+    public record Node(
+            int id,
+            String host,
+            int wdPort,
+            String state,
+            String role,
+            @Nullable String membership,
+            @Nullable String lostReason,
+            @Nullable Long lastHeardMs,
+            @Nullable Long heardMs,
+            @Nullable Suspicion suspicion,
+            @Nullable Boolean pgpoolUp,
+            long inStateMs,
+            boolean reachable,
+            @Nullable Reach vipReachable,
+            String kind,
+            @Nullable String version,
+            @Nullable String releaseTrouble,
+            @Nullable String releaseTroubleRemedy) {
+        public Node {
+            // An older daemon only reports the last packet, which a healthy standby may not send
+            // for minutes.
+            heardMs = heardMs == null ? lastHeardMs : heardMs;
+        }
+
+        public boolean isActive() {
+            return "active".equals(role);
+        }
+
+        public boolean isNative() {
+            return kind.equals("native");
+        }
+
+        public boolean isSuspected() {
+            return suspicion != null && suspicion.suspected();
+        }
+
+        /// Present if its release has a known problem.
+        public Optional<Problem> releaseProblem() {
+            return Problem.of(releaseTrouble, releaseTroubleRemedy);
+        }
+    }
+
+    /// Only a node whose heartbeats have been heard has one.
+    public record Suspicion(boolean suspected) {}
+
+    /// Only clusters of Pgpool-II 3.3 and 3.4 have it.
+    public record Legacy(String phase, String why, boolean lockHolder, boolean recovery) {}
+
+    /// It has `replication` only with `manage_replication`.
+    public record Backend(
+            int id,
+            String host,
+            int port,
+            String status,
+            String role,
+            @Nullable Long lagBytes,
+            @Nullable Replication replication) {
+        /// Pgpool-II calls an attached backend "waiting" until a client has used it.
+        public boolean isAttached() {
+            return status.equals("up") || status.equals("waiting");
+        }
+
+        public boolean isDown() {
+            return status.equals("down");
+        }
+
+        public boolean isPrimary() {
+            return role.equals("primary");
+        }
+
+        /// What keeps it from serving, as far as `manage_replication` knows.
+        public Optional<Problem> trouble() {
+            return Optional.ofNullable(replication).map(Replication::trouble);
+        }
+    }
+
+    public record Replication(
+            String state,
+            @Nullable Long timeline,
+            @Nullable Integer follows,
+            boolean streaming,
+            @Nullable String slot,
+            @Nullable Problem trouble) {}
+
+    public record Takeover(Phases phasesMs) {}
+
+    public record Phases(long detect, long elect, @Nullable Long acquire) {}
+
+    /// What is wrong, and what to do.
+    ///
+    /// @param code a number or a word; empty if there is none
+    /// @param remedy empty if there is none
+    public record Problem(String code, String cause, String remedy) {
+        public Problem {
+            code = requireNonNullElse(code, "");
+            remedy = requireNonNullElse(remedy, "");
+        }
+
+        private static Optional<Problem> of(@Nullable String cause, @Nullable String remedy) {
+            return Optional.ofNullable(cause)
+                    .map(text -> new Problem("", text, requireNonNullElse(remedy, "")));
+        }
+    }
+}
