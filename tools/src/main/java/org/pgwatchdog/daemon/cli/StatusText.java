@@ -382,12 +382,13 @@ final class StatusText {
 
     /// Adds a line. A long value is broken between words, and its further lines are indented.
     private void line(String label, String value, Tone tone) {
-        text.append(label).append(" ".repeat(LABEL - label.length()));
+        int indent = Math.max(LABEL, label.length() + 1);
+        text.append(label).append(" ".repeat(indent - label.length()));
         StringBuilder row = new StringBuilder();
         for (String word : Terminal.harmless(value).split(" ", -1)) {
-            if (!row.isEmpty() && LABEL + row.length() + 1 + word.length() > WIDTH) {
+            if (!row.isEmpty() && indent + row.length() + 1 + word.length() > WIDTH) {
                 text.append(tone.paint(row.toString(), colours)).append('\n');
-                text.append(" ".repeat(LABEL));
+                text.append(" ".repeat(indent));
                 row.setLength(0);
             }
             row.append(row.isEmpty() ? "" : " ").append(word);

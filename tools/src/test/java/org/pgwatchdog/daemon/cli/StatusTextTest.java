@@ -317,10 +317,21 @@ class StatusTextTest {
                         ID  BACKEND     STATUS  ROLE     TIMELINE  REPLICATION  LAG    SLOT
                         0   a:5432      up      standby  3         follows 1    20 kB  s0
                         1   b:5432      down    standby  -         crashed      -      -
-                        no primarynone may be promoted
+                        no primary none may be promoted
                         backend 1 it does not start
                                   see its log\
                         """);
+    }
+
+    @Test
+    void aLongLabelStaysApartFromItsText() {
+        String backend =
+                "{id:100,host:db,status:down,role:standby,replication:{state:unknown,trouble:{cause:gone}}}";
+        String status =
+                json("null", "null", "null", "[]")
+                        .replace("\"backends\":[]", "backends:[" + backend + "]");
+
+        assertThat(text(status)).endsWith("\nbackend 100 gone");
     }
 
     private static String node(int id, String vipReachable) {
