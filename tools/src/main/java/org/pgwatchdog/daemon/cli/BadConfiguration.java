@@ -8,6 +8,10 @@ class BadConfiguration extends Exception {
 
     private final transient List<String> problems;
 
+    BadConfiguration(String problem) {
+        this(List.of(problem));
+    }
+
     BadConfiguration(List<String> problems) {
         super(problems.getFirst());
         this.problems = List.copyOf(problems);
@@ -18,7 +22,7 @@ class BadConfiguration extends Exception {
         private static final long serialVersionUID = 1L;
 
         Missing(String problem) {
-            super(List.of(problem));
+            super(problem);
         }
     }
 

@@ -3,7 +3,6 @@ package org.pgwatchdog.daemon.cli;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.DaemonPlace;
@@ -41,7 +40,7 @@ final class DaemonAddress {
         }
         if (config.files().isEmpty()) {
             throw new BadConfiguration(
-                    List.of("pgwatchdog: -f FILE or --socket PATH is missing; see --help"));
+                    "pgwatchdog: -f FILE or --socket PATH is missing; see --help");
         }
         Optional<DaemonPlace> place = DaemonPlace.find(config.files(), config.nodeId());
         if (place.isPresent()) {

@@ -36,12 +36,10 @@ final class DatabaseCommand extends CommandGroup {
     /// `pgwatchdog database switchover`.
     @Command(
             name = "switchover",
-            mixinStandardHelpOptions = true,
             description = {
                 "Makes a standby the primary, and the primary its standby.",
                 "Nothing is lost. Sessions end, and new ones wait a second or two. The virtual IP stays where it is."
             },
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  pgwatchdog database switchover",
                 "  pgwatchdog database switchover --to 1"
@@ -59,13 +57,11 @@ final class DatabaseCommand extends CommandGroup {
     /// `pgwatchdog database promote`.
     @Command(
             name = "promote",
-            mixinStandardHelpOptions = true,
             description = {
                 "Promotes a standby if there is no primary, and has the others follow it.",
                 "The new primary first gets all that any standby has. None is promoted that may lack a row which was"
                         + " committed synchronously. If there is a primary already, nothing changes."
             },
-            footerHeading = "%nExamples:%n",
             footer = {
                 "  pgwatchdog database promote --force",
                 "",
@@ -110,12 +106,10 @@ final class DatabaseCommand extends CommandGroup {
     /// `pgwatchdog database follow`.
     @Command(
             name = "follow",
-            mixinStandardHelpOptions = true,
             description = {
                 "Makes a backend a standby of the primary, and waits until it streams.",
                 "Starts it, and rewinds it if it has writes that the primary never got. It is never copied anew."
             },
-            footerHeading = "%nExamples:%n",
             footer = "  pgwatchdog database follow 2")
     static final class Follow extends DatabaseStep {
         @Parameters(paramLabel = "BACKEND", description = "Its number in pgpool.conf.")
@@ -130,13 +124,11 @@ final class DatabaseCommand extends CommandGroup {
     /// `pgwatchdog database copy`.
     @Command(
             name = "copy",
-            mixinStandardHelpOptions = true,
             description = {
                 "Makes a new standby from a copy of the primary, and waits until it streams.",
                 "Files that are in its data directory are not deleted: when the copy is whole, the directory is renamed"
                         + " to NAME.replaced-TIME. So the disk must have room for both."
             },
-            footerHeading = "%nExamples:%n",
             footer = "  pgwatchdog database copy 2")
     static final class Copy extends DatabaseStep {
         @Parameters(paramLabel = "BACKEND", description = "Its number in pgpool.conf.")

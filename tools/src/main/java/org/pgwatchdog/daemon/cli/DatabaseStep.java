@@ -3,10 +3,7 @@ package org.pgwatchdog.daemon.cli;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
@@ -18,20 +15,13 @@ import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /// What the commands of `pgwatchdog database` share: one order, carried out by the daemon or else here, and its exit code.
-abstract class DatabaseStep implements Callable<Integer> {
+abstract class DatabaseStep extends DaemonCommand {
     private static final Duration PAUSE = Duration.ofMillis(300);
 
     /// How long the node that carries out an order may be silent.
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
-
-    @Mixin private DaemonAddress daemon = new DaemonAddress();
-
-    @Spec private @Nullable CommandSpec spec;
 
     /// Whoever carries out orders.
     private interface Executor {
@@ -48,13 +38,13 @@ abstract class DatabaseStep implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, BadConfiguration, InterruptedException {
         if (needless().isPresent()) {
-            return Answers.print(spec, ControlAnswer.done(needless().get()));
+            return print(needless().get());
         }
         Optional<Reply> byDaemon = askDaemon();
         if (byDaemon.isPresent()) {
             return finish(byDaemon.get(), this::ofDaemon);
         }
-        PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+        PrintWriter out = commandLine().getOut();
         try (WithoutDaemon here =
                 new WithoutDaemon(
                         daemon.settings(),
@@ -97,8 +87,7 @@ abstract class DatabaseStep implements Callable<Integer> {
     private int finish(Reply first, Executor executor)
             throws IOException, BadConfiguration, InterruptedException {
         if (!first.succeeded() || order().kind().isForLeader()) {
-            return Answers.print(
-                    spec,
+            return print(
                     first.succeeded()
                             ? ControlAnswer.done(first.text())
                             : ControlAnswer.failed(first.failure().toString()));
@@ -114,7 +103,7 @@ abstract class DatabaseStep implements Callable<Integer> {
                 heard = last.succeeded() ? System.nanoTime() : heard;
             }
         }
-        return Answers.print(spec, outcome(last));
+        return print(outcome(last));
     }
 
     private ControlAnswer outcome(Reply last) {

@@ -175,7 +175,7 @@ final class DoctorCommand implements Callable<Integer> {
         try {
             return VipWiring.of(settings);
         } catch (StartupFailure wrong) {
-            throw new BadConfiguration(List.of("pgwatchdog: " + wrong.getMessage()));
+            throw new BadConfiguration("pgwatchdog: " + wrong.getMessage());
         }
     }
 }

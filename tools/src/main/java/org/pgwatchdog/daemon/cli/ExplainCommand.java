@@ -3,41 +3,31 @@ package org.pgwatchdog.daemon.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.explain.StoryPage;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `pgwatchdog explain`.
 @Command(
         name = "explain",
-        mixinStandardHelpOptions = true,
         description = {
             "Shows why a takeover happened.",
             "Prints the reason, how long each phase took, how the nodes voted, and the events of all nodes"
                     + " that can be reached in one timeline. Run it on any node"
                     + " (docs/explain.md)."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog explain",
             "  pgwatchdog explain --html takeover.html",
             "  pgwatchdog explain --list",
             "  pgwatchdog explain 3"
         })
-final class ExplainCommand implements Callable<Integer> {
+final class ExplainCommand extends DaemonCommand {
     private static final String LAST = "last";
-
-    @Mixin private DaemonAddress daemon = new DaemonAddress();
 
     @Parameters(
             arity = "0..1",
@@ -58,25 +48,20 @@ final class ExplainCommand implements Callable<Integer> {
                     "Write the explanation as an HTML page with a picture, for the report of an incident.")
     private @Nullable Path html;
 
-    @Spec private @Nullable CommandSpec spec;
-
     @Override
     public Integer call() throws Exception {
         if (html != null && (list || json)) {
             throw new BadConfiguration(
-                    List.of("pgwatchdog explain: --html goes with neither --list nor --json"));
+                    "pgwatchdog explain: --html goes with neither --list nor --json");
         }
         ControlAnswer answer = daemon.ask(new ControlRequest.Explain(number(), list));
         if (json && answer.done()) {
-            var out = Objects.requireNonNull(spec).commandLine().getOut();
-            out.println(answer.data());
-            out.flush();
-            return 0;
+            return print(answer.data().toString());
         }
         if (html != null && answer.done()) {
-            return Answers.print(spec, write(answer, html));
+            return print(write(answer, html));
         }
-        return Answers.print(spec, answer);
+        return print(answer);
     }
 
     private static ControlAnswer write(ControlAnswer story, Path file) {
@@ -98,9 +83,8 @@ final class ExplainCommand implements Callable<Integer> {
             // The exception below names the valid values.
         }
         throw new BadConfiguration(
-                List.of(
-                        "pgwatchdog explain: '"
-                                + which
-                                + "' is no takeover; valid: last, or a number from --list"));
+                "pgwatchdog explain: '"
+                        + which
+                        + "' is no takeover; valid: last, or a number from --list");
     }
 }

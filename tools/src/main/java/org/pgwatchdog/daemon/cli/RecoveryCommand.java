@@ -1,23 +1,18 @@
 package org.pgwatchdog.daemon.cli;
 
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.message.RecoveryPhase;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /// `pgwatchdog recovery`: reports the second stage of an online recovery to the other nodes, as a pgpool does that has
 /// its own watchdog and leads the recovery.
 @Command(
         name = "recovery",
-        mixinStandardHelpOptions = true,
         description = {
             "Makes the other nodes' pgpools hold back their clients during the second stage of online"
                     + " recovery.",
@@ -26,7 +21,6 @@ import picocli.CommandLine.Spec;
                     + " when all other nodes' clients have left; it fails if one refuses, and tells the"
                     + " others to go on. A recovery that nobody ends, ends after 30 minutes."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog recovery begin          # in recovery_2nd_stage_command",
             "  pgwatchdog recovery end            # after pcp_recovery_node",
@@ -37,7 +31,7 @@ import picocli.CommandLine.Spec;
             "bridge_recovery_begin_command; without it, and with a pgpool that replicates,",
             "it refuses."
         })
-final class RecoveryCommand implements Callable<Integer> {
+final class RecoveryCommand extends DaemonCommand {
     enum Action {
         begin,
         end
@@ -48,23 +42,18 @@ final class RecoveryCommand implements Callable<Integer> {
             description = "begin holds the clients back, end lets them continue.")
     private @Nullable Action action;
 
-    @Mixin private DaemonAddress daemon = new DaemonAddress();
-
     @Option(
             names = "--force",
             description = "With end: tell all nodes even if nothing was started here.")
     private boolean force;
 
-    @Spec private @Nullable CommandSpec spec;
-
     @Override
     public Integer call() throws Exception {
         boolean begins = Objects.requireNonNull(action) == Action.begin;
         if (begins && force) {
-            throw new CommandLine.ParameterException(
-                    Objects.requireNonNull(spec).commandLine(), "--force goes with end only");
+            throw new CommandLine.ParameterException(commandLine(), "--force goes with end only");
         }
         RecoveryPhase phase = begins ? RecoveryPhase.START : RecoveryPhase.END;
-        return Answers.print(spec, daemon.ask(new ControlRequest.Recovery(phase, force)));
+        return print(daemon.ask(new ControlRequest.Recovery(phase, force)));
     }
 }

@@ -1,7 +1,6 @@
 package org.pgwatchdog.daemon.cli;
 
 import java.net.InetAddress;
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -75,12 +74,6 @@ enum Shape {
 
     static BadConfiguration bad(String option, String value, String valid) {
         return new BadConfiguration(
-                List.of(
-                        "pgwatchdog: "
-                                + option
-                                + " '"
-                                + value
-                                + "' is not valid; valid: "
-                                + valid));
+                "pgwatchdog: " + option + " '" + value + "' is not valid; valid: " + valid);
     }
 }

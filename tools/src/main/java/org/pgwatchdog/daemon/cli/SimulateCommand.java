@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -94,7 +93,7 @@ final class SimulateCommand implements Callable<Integer> {
                                     : Optional.of(SimulationOptions.hours(hours)),
                             profileOf());
         } catch (IllegalArgumentException | ArithmeticException bad) {
-            throw new BadConfiguration(List.of("pgwatchdog simulate: " + bad.getMessage()));
+            throw new BadConfiguration("pgwatchdog simulate: " + bad.getMessage());
         }
         Simulation simulation = new Simulation(options, System::nanoTime);
         if (everyStep) {
@@ -105,8 +104,7 @@ final class SimulateCommand implements Callable<Integer> {
 
     private int replay(Path file) throws BadConfiguration, IOException {
         if (nodes != null || seed != null || hours != null || profile != null || everyStep) {
-            throw new BadConfiguration(
-                    List.of("pgwatchdog simulate: --replay goes with no other option"));
+            throw new BadConfiguration("pgwatchdog simulate: --replay goes with no other option");
         }
         var out = Objects.requireNonNull(spec).commandLine().getOut();
         ReplayReport report = ReplayReport.of(file);

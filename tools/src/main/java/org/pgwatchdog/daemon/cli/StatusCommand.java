@@ -6,41 +6,31 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// `pgwatchdog status`.
 @Command(
         name = "status",
-        mixinStandardHelpOptions = true,
         description = {
             "Shows the cluster as the local node sees it.",
             "Prints this node's state, the leader, the quorum and the virtual IP, and a line for each node"
                     + " and each backend, then the latest warnings. Exit code 0 says that the daemon"
                     + " answers, not that the cluster is well."
         },
-        footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog status",
             "  pgwatchdog status --socket /var/run/postgresql/.s.PGWATCHDOG.9000 --json",
             "  pgwatchdog status -f pgpool.conf --watch"
         })
-final class StatusCommand implements Callable<Integer> {
+final class StatusCommand extends DaemonCommand {
     private static final Duration LIMIT = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final String CLEAR_SCREEN = "\033[H\033[2J";
-
-    @Mixin private DaemonAddress daemon = new DaemonAddress();
 
     @Option(names = "--json", description = "Print the status as one line of JSON.")
     private boolean json;
@@ -48,17 +38,15 @@ final class StatusCommand implements Callable<Integer> {
     @Option(names = "--watch", description = "Print again every second, until interrupted.")
     private boolean watch;
 
-    @Spec private @Nullable CommandSpec spec;
-
     @Override
     public Integer call() throws Exception {
-        var line = Objects.requireNonNull(spec).commandLine();
+
         while (true) {
             ControlAnswer answer = daemon.ask(new ControlRequest.Status(), LIMIT);
             if (!answer.done()) {
-                return Answers.print(spec, answer);
+                return print(answer);
             }
-            PrintWriter out = line.getOut();
+            PrintWriter out = commandLine().getOut();
             if (watch && !json) {
                 out.print(CLEAR_SCREEN);
             }

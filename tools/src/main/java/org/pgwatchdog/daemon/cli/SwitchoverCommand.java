@@ -6,35 +6,27 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /// `pgwatchdog switchover`: orders the switchover from the local daemon and waits until it is complete. That is the
 /// case when another leader has a quorum, this node has released the virtual IP, and the new leader reports that it
 /// holds it. A native does not report that; the command then does not mention the virtual IP.
 @Command(
         name = "switchover",
-        mixinStandardHelpOptions = true,
         description = {
             "Hands leadership and the virtual IP over to another node.",
             "Run it on the leader, for example before maintenance of its host; pgwatchdog status names the"
                     + " leader. It waits until the new leader has the virtual IP, and prints who leads."
         },
-        footerHeading = "%nExamples:%n",
         footer = {"  pgwatchdog switchover", "  pgwatchdog switchover --to 2"})
-final class SwitchoverCommand implements Callable<Integer> {
+final class SwitchoverCommand extends DaemonCommand {
     private static final Duration PAUSE = Duration.ofMillis(200);
     private static final Duration STATUS_LIMIT = Duration.ofSeconds(5);
-
-    @Mixin private DaemonAddress daemon = new DaemonAddress();
 
     @Option(
             names = "--to",
@@ -50,19 +42,17 @@ final class SwitchoverCommand implements Callable<Integer> {
                     "How long to wait for the new leader; then the exit code is 1. Default: ${DEFAULT-VALUE}.")
     private int timeoutSeconds;
 
-    @Spec private @Nullable CommandSpec spec;
-
     @Override
     public Integer call() throws Exception {
         int oldLeader = status().leaderId();
         if (to != null && to == oldLeader) {
-            return Answers.print(spec, ControlAnswer.done("node " + to + " leads already"));
+            return print("node " + to + " leads already");
         }
         long end = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
         OptionalInt wanted = to == null ? OptionalInt.empty() : OptionalInt.of(to);
         ControlAnswer answer = daemon.ask(new ControlRequest.Switchover(wanted));
         if (!answer.done()) {
-            return Answers.print(spec, answer);
+            return print(answer);
         }
         try (var _ = Terminal.waiting("waiting for the new leader")) {
             return await(oldLeader, end);
@@ -88,12 +78,10 @@ final class SwitchoverCommand implements Callable<Integer> {
                 }
                 switch (vipOf(leader, status)) {
                     case UP -> {
-                        return Answers.print(
-                                spec,
-                                ControlAnswer.done("node " + leader + " leads and has the VIP"));
+                        return print("node " + leader + " leads and has the VIP");
                     }
                     case NONE_OR_UNKNOWN -> {
-                        return Answers.print(spec, ControlAnswer.done("node " + leader + " leads"));
+                        return print("node " + leader + " leads");
                     }
                     case NOT_YET ->
                             missing =
