@@ -59,9 +59,11 @@ public enum MetricsFormat {
 
     /// The name in a family's `TYPE` and `HELP` lines. The older format uses the name of the samples there.
     String family(String name, String type) {
-        if (this == OPEN_METRICS) {
-            return name;
-        }
+        return this == OPEN_METRICS ? name : samples(name, type);
+    }
+
+    /// The name of a family's samples, in both formats.
+    static String samples(String name, String type) {
         return switch (type) {
             case "counter" -> name + "_total";
             case "info" -> name + "_info";

@@ -3,9 +3,7 @@ package org.pgwatchdog.daemon.status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeSnapshot;
@@ -33,6 +31,9 @@ public final class MetricsText {
 
     private final MetricsFormat format;
 
+    /// The name of the samples of the family that was begun last.
+    private String samples = "";
+
     private MetricsText(MetricsFormat format) {
         this.format = format;
     }
@@ -54,10 +55,9 @@ public final class MetricsText {
         metrics.peers(status.cluster());
         metrics.suspicions(status);
         metrics.reach(status.vip().reach());
-        metrics.peersReach(status);
-        metrics.pgpools(status);
+        metrics.nodeReports(status);
         metrics.backends(status);
-        metrics.takeover(status);
+        status.lastTakeover().ifPresent(metrics::takeover);
         metrics.counters(figures, takeovers);
         metrics.monitors(status.vip().monitors());
         metrics.readiness(status.vip().readiness());
@@ -75,19 +75,16 @@ public final class MetricsText {
 
     private void cluster(StatusDocument status) {
         ClusterSnapshot cluster = status.cluster();
-        type("build", "info", "The version of this daemon.");
-        sample("build_info", "version=\"" + escape(status.version()) + "\"", 1);
-        type("state", "gauge", "The local watchdog state.");
+        family("build", "info", "The version of this daemon.");
+        sample(label("version", status.version()), 1);
+        gauges("state", "The local watchdog state.");
         for (WatchdogState state : WatchdogState.values()) {
-            sample(
-                    "state",
-                    "state=\"" + state.label() + "\"",
-                    bit(state == cluster.localNode().state()));
+            sample(label("state", state.label()), bit(state == cluster.localNode().state()));
         }
         String role = StatusDocument.roleOf(cluster, cluster.localNode());
-        type("role", "gauge", "The local role: leader with the VIP due, joined standby, neither.");
-        for (String candidate : new String[] {"active", "standby", "down"}) {
-            sample("role", "role=\"" + candidate + "\"", bit(candidate.equals(role)));
+        gauges("role", "The local role: leader with the VIP due, joined standby, neither.");
+        for (String candidate : List.of("active", "standby", "down")) {
+            sample(label("role", candidate), bit(candidate.equals(role)));
         }
         gauge(
                 "quorum",
@@ -129,164 +126,112 @@ public final class MetricsText {
     }
 
     private void reach(ReachReport reach) {
-        reach.vip()
-                .ifPresent(vip -> {
-                    gauge(
-                            "vip_reachable",
-                            "1 if a pool greeted this node through the virtual IP.",
-                            bit(vip.ok()));
-                    vip.latency()
-                            .ifPresent(took ->
-                                    gauge(
-                                            "vip_probe_seconds",
-                                            "Time until a pool greeted through the virtual IP.",
-                                            seconds(took)));
-                });
-        reach.outside()
-                .ifPresent(outside ->
-                        gauge(
-                                "outside_reached",
-                                "1 unless none of the np_targets answers.",
-                                bit(outside.reached())));
-        reach.zone()
-                .ifPresent(zone -> {
-                    type("zone_state", "gauge", "The availability zone's state.");
-                    for (String state : ZONE_STATES) {
-                        sample(
-                                "zone_state",
-                                "zone=\"" + escape(zone.name()) + "\",state=\"" + state + "\"",
-                                bit(state.equals(zone.state())));
-                    }
-                });
+        if (reach.vip().isPresent()) {
+            ReachReport.Vip vip = reach.vip().get();
+            gauge(
+                    "vip_reachable",
+                    "1 if a pool greeted this node through the virtual IP.",
+                    bit(vip.ok()));
+            if (vip.latency().isPresent()) {
+                gauge(
+                        "vip_probe_seconds",
+                        "Time until a pool greeted through the virtual IP.",
+                        seconds(vip.latency().get()));
+            }
+        }
+        if (reach.outside().isPresent()) {
+            gauge(
+                    "outside_reached",
+                    "1 unless none of the np_targets answers.",
+                    bit(reach.outside().get().reached()));
+        }
+        reach.zone().ifPresent(this::zone);
     }
 
-    private void peersReach(StatusDocument status) {
-        type(
+    private void zone(ReachReport.Zone zone) {
+        gauges("zone_state", "The availability zone's state.");
+        for (String state : ZONE_STATES) {
+            sample(
+                    label("zone", zone.name()) + "," + label("state", state),
+                    bit(state.equals(zone.state())));
+        }
+    }
+
+    private void nodeReports(StatusDocument status) {
+        gauges(
                 "peer_vip_reachable",
-                "gauge",
                 "1 if the peer says that it is served through the virtual IP.");
-        remotes(
-                status.cluster(),
-                (labels, node) ->
-                        Optional.ofNullable(status.vip().reach().peers().get(node.id()))
-                                .ifPresent(word ->
-                                        sample("peer_vip_reachable", labels, bit(word.ok()))));
-    }
-
-    private void pgpools(StatusDocument status) {
-        type("pgpool_up", "gauge", "1 while a node's own pgpool runs, as that node says.");
+        for (NodeSnapshot node : remotes(status.cluster())) {
+            if (status.vip().reach().peers().get(node.id()) instanceof ReachReport.Peer report) {
+                sample(labelsOf(node), bit(report.ok()));
+            }
+        }
+        gauges("pgpool_up", "1 while a node's own pgpool runs, as that node says.");
         for (NodeSnapshot node : status.cluster().nodes()) {
-            status.pgpoolUp()
-                    .apply(node.id())
-                    .ifPresent(up -> sample("pgpool_up", labelsOf(node), bit(up)));
+            status.pgpoolUp().apply(node.id()).ifPresent(up -> sample(labelsOf(node), bit(up)));
         }
     }
 
     private void backends(StatusDocument status) {
         List<PoolConfig.Backend> all = status.backends().configured();
-        type(
-                "backend_up",
-                "gauge",
-                "1 while the pools use this PostgreSQL server, 0 if it is down.");
+        gauges("backend_up", "1 while the pools use this PostgreSQL server, 0 if it is down.");
         for (int id = 0; id < all.size(); id++) {
             switch (status.statusOf(id)) {
-                case "up", "waiting" -> sample("backend_up", labelsOf(id, all.get(id)), 1);
-                case "down", "quarantine" -> sample("backend_up", labelsOf(id, all.get(id)), 0);
+                case "up", "waiting" -> sample(labelsOf(id, all), 1);
+                case "down", "quarantine" -> sample(labelsOf(id, all), 0);
                 default -> {} // The status is unknown, or the backend is not used.
             }
         }
-        type(
-                "backend_primary",
-                "gauge",
-                "The number of the PostgreSQL primary, -1 while there is none.");
+        gauges("backend_primary", "The number of the PostgreSQL primary, -1 while there is none.");
         status.cluster()
                 .backends()
-                .ifPresent(known ->
-                        sample("backend_primary", "", Math.max(-1, known.primaryNodeId())));
-        type(
-                "backend_lag_bytes",
-                "gauge",
-                "How much of the primary's log this server has not replayed.");
+                .ifPresent(known -> sample("", Math.max(-1, known.primaryNodeId())));
+        gauges("backend_lag_bytes", "How much of the primary's log this server has not replayed.");
         for (int id = 0; id < all.size(); id++) {
-            String labels = labelsOf(id, all.get(id));
-            status.backends()
-                    .lagBytes()
-                    .apply(id)
-                    .ifPresent(lag -> sample("backend_lag_bytes", labels, (double) lag));
+            String labels = labelsOf(id, all);
+            status.backends().lagBytes().apply(id).ifPresent(lag -> sample(labels, (double) lag));
         }
         List<Report> reports = status.backends().replication().reports();
         if (!reports.isEmpty()) {
-            type(
+            gauges(
                     "backend_trouble",
-                    "gauge",
                     "1 while this server needs an operator; pgwatchdog status says why.");
             for (Report report : reports) {
-                sample(
-                        "backend_trouble",
-                        labelsOf(report.backend(), all.get(report.backend())),
-                        report.trouble().isNone() ? 0 : 1);
+                sample(labelsOf(report.backend(), all), bit(!report.trouble().isNone()));
             }
         }
     }
 
-    private static String labelsOf(int id, PoolConfig.Backend backend) {
-        return "backend=\""
-                + id
-                + "\",host=\""
-                + escape(backend.host())
-                + "\",port=\""
-                + backend.port()
-                + "\"";
-    }
-
-    private static String labelsOf(NodeSnapshot node) {
-        return "node=\"" + node.id() + "\",host=\"" + escape(node.address().host()) + "\"";
-    }
-
     private void peers(ClusterSnapshot cluster) {
-        type("peer_reachable", "gauge", "1 while a connection to the peer is up.");
-        remotes(cluster, (labels, node) -> sample("peer_reachable", labels, bit(node.reachable())));
-        type("peer_state_code", "gauge", "The peer's recorded watchdog state code.");
-        remotes(cluster, (labels, node) -> sample("peer_state_code", labels, node.state().code()));
-        type("peer_last_heard_seconds", "gauge", "Time since the peer's last packet.");
-        remotes(
-                cluster,
-                (labels, node) ->
-                        node.lastHeard()
-                                .ifPresent(age ->
-                                        sample("peer_last_heard_seconds", labels, seconds(age))));
+        List<NodeSnapshot> peers = remotes(cluster);
+        gauges("peer_reachable", "1 while a connection to the peer is up.");
+        peers.forEach(node -> sample(labelsOf(node), bit(node.reachable())));
+        gauges("peer_state_code", "The peer's recorded watchdog state code.");
+        peers.forEach(node -> sample(labelsOf(node), node.state().code()));
+        gauges("peer_last_heard_seconds", "Time since the peer's last packet.");
+        for (NodeSnapshot node : peers) {
+            node.lastHeard().ifPresent(age -> sample(labelsOf(node), seconds(age)));
+        }
     }
 
     private void suspicions(StatusDocument status) {
-        type(
+        gauges(
                 "peer_suspicion_phi",
-                "gauge",
                 "How unusual the silence of the peer's heartbeats is; 8 and more is suspicious.");
-        remotes(
-                status.cluster(),
-                (labels, node) ->
-                        status.suspicionOf(node)
-                                .ifPresent(one -> sample("peer_suspicion_phi", labels, one.phi())));
-        type("peer_suspected", "gauge", "1 while the peer is suspected, which decides nothing.");
-        remotes(
-                status.cluster(),
-                (labels, node) ->
-                        status.suspicionOf(node)
-                                .ifPresent(one ->
-                                        sample("peer_suspected", labels, bit(one.suspected()))));
+        for (NodeSnapshot node : remotes(status.cluster())) {
+            status.suspicionOf(node).ifPresent(one -> sample(labelsOf(node), one.phi()));
+        }
+        gauges("peer_suspected", "1 while the peer is suspected, which decides nothing.");
+        for (NodeSnapshot node : remotes(status.cluster())) {
+            status.suspicionOf(node).ifPresent(one -> sample(labelsOf(node), bit(one.suspected())));
+        }
     }
 
-    private void takeover(StatusDocument status) {
-        if (status.lastTakeover().isEmpty()) {
-            return;
-        }
-        Takeover last = status.lastTakeover().get();
-        type("last_takeover_seconds", "gauge", "Phases of the last change of leadership.");
-        sample("last_takeover_seconds", "phase=\"detect\"", seconds(last.detect()));
-        sample("last_takeover_seconds", "phase=\"elect\"", seconds(last.elect()));
-        last.acquire()
-                .ifPresent(time ->
-                        sample("last_takeover_seconds", "phase=\"acquire\"", seconds(time)));
+    private void takeover(Takeover last) {
+        gauges("last_takeover_seconds", "Phases of the last change of leadership.");
+        sample(label("phase", "detect"), seconds(last.detect()));
+        sample(label("phase", "elect"), seconds(last.elect()));
+        last.acquire().ifPresent(time -> sample(label("phase", "acquire"), seconds(time)));
     }
 
     private void counters(Figures figures, long takeovers) {
@@ -299,11 +244,10 @@ public final class MetricsText {
         counter("send_failures", "Packets no connection took.", figures.sendFailures());
         counter("connect_failures", "Failed attempts to connect.", figures.connectFailures());
         counter("leaders_seen", "Leaders seen taking over.", takeovers);
-        type("notices", "counter", "Facts told by the core, by code.");
+        family("notices", "counter", "Facts told by the core, by code.");
         for (NoticeCode code : NoticeCode.values()) {
             sample(
-                    "notices_total",
-                    "code=\"" + code.name().toLowerCase(Locale.ROOT) + "\"",
+                    label("code", code.name().toLowerCase(Locale.ROOT)),
                     (double) figures.notices(code));
         }
     }
@@ -312,118 +256,95 @@ public final class MetricsText {
         if (monitors.isEmpty()) {
             return;
         }
-        type(
+        gauges(
                 "vip_monitor_ok",
-                "gauge",
                 "1 while what the monitor watches is as it should be, 0 also while it cannot look.");
-        monitors.forEach(monitor ->
-                sample(
-                        "vip_monitor_ok",
-                        "monitor=\"" + escape(monitor.name()) + "\"",
-                        bit(monitor.ok())));
-        type(
+        monitors.forEach(monitor -> sample(labelsOf(monitor), bit(monitor.ok())));
+        gauges(
                 "vip_monitor_problem_code",
-                "gauge",
                 "The code of what is wrong now, 100 more for a warning; 0 while nothing is.");
-        monitors.forEach(monitor ->
-                sample(
-                        "vip_monitor_problem_code",
-                        "monitor=\"" + escape(monitor.name()) + "\"",
-                        monitor.problem().map(KnownProblem::code).orElse(0)));
-        type(
+        for (MonitorReport monitor : monitors) {
+            sample(labelsOf(monitor), monitor.problem().map(KnownProblem::code).orElse(0));
+        }
+        gauges(
                 "vip_monitor_since_seconds",
-                "gauge",
                 "When the monitor came into its state, in seconds since 1970.");
-        monitors.forEach(monitor ->
-                sample(
-                        "vip_monitor_since_seconds",
-                        "monitor=\"" + escape(monitor.name()) + "\"",
-                        (double) monitor.since().getEpochSecond()));
+        monitors.forEach(one -> sample(labelsOf(one), (double) one.since().getEpochSecond()));
     }
 
     private void readiness(List<ReadinessReport> readiness) {
         if (readiness.isEmpty()) {
             return;
         }
-        type("vip_ready", "gauge", "1 while the method could raise the virtual IP on this node.");
-        readiness.forEach(report ->
-                sample(
-                        "vip_ready",
-                        "method=\"" + escape(report.method()) + "\"",
-                        bit(report.ready())));
+        gauges("vip_ready", "1 while the method could raise the virtual IP on this node.");
+        readiness.forEach(report -> sample(label("method", report.method()), bit(report.ready())));
     }
 
     private void repairs(VipFigures vip) {
         if (vip.repairs().isEmpty()) {
             return;
         }
-        type("vip_drift_repairs", "counter", "Drifts of the virtual IP that were repaired.");
+        family("vip_drift_repairs", "counter", "Drifts of the virtual IP that were repaired.");
         new TreeMap<>(vip.repairs())
-                .forEach((method, count) ->
-                        sample(
-                                "vip_drift_repairs_total",
-                                "method=\"" + escape(method) + "\"",
-                                (double) count));
+                .forEach((method, count) -> sample(label("method", method), (double) count));
     }
 
     private void calls(List<CallFigure> calls) {
         if (calls.isEmpty()) {
             return;
         }
-        type("aws_call_seconds", "histogram", "Time that calls of AWS took, by action.");
+        family("aws_call_seconds", "histogram", "Time that calls of AWS took, by action.");
         for (CallFigure call : calls) {
-            String action = "action=\"" + escape(call.action()) + "\"";
+            String action = label("action", call.action());
             for (int i = 0; i < call.buckets().size(); i++) {
-                sample(
-                        "aws_call_seconds_bucket",
-                        action + ",le=\"" + CallFigure.BOUNDS.get(i) + "\"",
-                        (double) call.buckets().get(i));
+                String bound = label("le", CallFigure.BOUNDS.get(i));
+                sample("_bucket", action + "," + bound, (double) call.buckets().get(i));
             }
-            sample("aws_call_seconds_bucket", action + ",le=\"+Inf\"", (double) call.calls());
-            sample("aws_call_seconds_count", action, (double) call.calls());
-            sample("aws_call_seconds_sum", action, call.seconds());
+            sample("_bucket", action + "," + label("le", "+Inf"), (double) call.calls());
+            sample("_count", action, (double) call.calls());
+            sample("_sum", action, call.seconds());
         }
-        type("aws_call_errors", "counter", "Calls of AWS that failed, by action and kind.");
+        family("aws_call_errors", "counter", "Calls of AWS that failed, by action and kind.");
         for (CallFigure call : calls) {
+            String action = label("action", call.action());
             new TreeMap<>(call.errors())
                     .forEach((kind, count) ->
-                            sample(
-                                    "aws_call_errors_total",
-                                    "action=\""
-                                            + escape(call.action())
-                                            + "\",kind=\""
-                                            + escape(kind)
-                                            + "\"",
-                                    (double) count));
+                            sample(action + "," + label("kind", kind), (double) count));
         }
     }
 
-    private static void remotes(ClusterSnapshot cluster, BiConsumer<String, NodeSnapshot> each) {
-        for (NodeSnapshot node : cluster.nodes()) {
-            if (!node.id().equals(cluster.local())) {
-                each.accept(labelsOf(node), node);
-            }
-        }
+    private static List<NodeSnapshot> remotes(ClusterSnapshot cluster) {
+        return cluster.nodes().stream().filter(node -> !node.id().equals(cluster.local())).toList();
     }
 
     private void gauge(String name, String help, double value) {
-        type(name, "gauge", help);
-        sample(name, "", value);
+        gauges(name, help);
+        sample("", value);
     }
 
     private void counter(String name, String help, long value) {
-        type(name, "counter", help);
-        sample(name + "_total", "", (double) value);
+        family(name, "counter", help);
+        sample("", (double) value);
     }
 
-    private void type(String name, String type, String help) {
+    private void gauges(String name, String help) {
+        family(name, "gauge", help);
+    }
+
+    /// Begins a family. The samples that follow belong to it.
+    private void family(String name, String type, String help) {
         String family = "pgwatchdog_" + format.family(name, type);
         text.append("# TYPE ").append(family).append(' ').append(format.type(type)).append('\n');
         text.append("# HELP ").append(family).append(' ').append(help).append('\n');
+        samples = "pgwatchdog_" + MetricsFormat.samples(name, type);
     }
 
-    private void sample(String name, String labels, double value) {
-        text.append("pgwatchdog_").append(name);
+    private void sample(String labels, double value) {
+        sample("", labels, value);
+    }
+
+    private void sample(String suffix, String labels, double value) {
+        text.append(samples).append(suffix);
         if (!labels.isEmpty()) {
             text.append('{').append(labels).append('}');
         }
@@ -434,6 +355,27 @@ public final class MetricsText {
             text.append(value);
         }
         text.append('\n');
+    }
+
+    private static String labelsOf(int id, List<PoolConfig.Backend> backends) {
+        PoolConfig.Backend backend = backends.get(id);
+        return String.join(
+                ",",
+                label("backend", id),
+                label("host", backend.host()),
+                label("port", backend.port()));
+    }
+
+    private static String labelsOf(NodeSnapshot node) {
+        return label("node", node.id()) + "," + label("host", node.address().host());
+    }
+
+    private static String labelsOf(MonitorReport monitor) {
+        return label("monitor", monitor.name());
+    }
+
+    private static String label(String name, Object value) {
+        return name + "=\"" + escape(value.toString()) + "\"";
     }
 
     private static double seconds(Duration duration) {
