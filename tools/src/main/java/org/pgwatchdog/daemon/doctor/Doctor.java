@@ -40,13 +40,9 @@ public record Doctor(
         var checks = new ArrayList<>(HostChecks.of(subject));
         if (!isAws()) {
             checks.add(
-                    Check.when(
-                            false,
-                            "vip_method has no AWS method",
+                    Check.of(
                             "aws",
-                            _ -> {
-                                throw new IllegalStateException("not needed");
-                            }));
+                            _ -> CheckFinding.skipped("vip_method has no AWS method").alone()));
             return CheckRun.of(checks, time);
         }
         try (AwsChecks aws = new AwsChecks(awsSubject(), time, fix)) {

@@ -50,6 +50,11 @@ public record CheckFinding(
                 problem.remedy());
     }
 
+    /// The findings; if there are none, one that says that all is well.
+    public static List<CheckFinding> okIfNone(List<CheckFinding> findings, String text) {
+        return findings.isEmpty() ? ok(text).alone() : findings;
+    }
+
     public List<CheckFinding> alone() {
         return List.of(this);
     }

@@ -1,7 +1,7 @@
 package org.pgwatchdog.daemon.doctor.host;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
-import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
@@ -13,15 +13,10 @@ import java.util.TreeMap;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.engine.BackendRole;
 import org.pgwatchdog.bridge.health.BackendSighting;
-import org.pgwatchdog.bridge.health.RoleSurvey;
-import org.pgwatchdog.daemon.bridge.BackendTargets;
-import org.pgwatchdog.daemon.bridge.DatabaseDriver;
 import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
-import org.pgwatchdog.daemon.doctor.check.CheckLimits;
 import org.pgwatchdog.daemon.doctor.check.Result;
-import org.pgwatchdog.daemon.wiring.UserFiles;
 
 /// `backend-status`: the cluster has a primary, and no backend that could serve is left out.
 record BackendStatusCheck(WatchdogSettings settings, LocalDaemon daemon) {
@@ -30,17 +25,8 @@ record BackendStatusCheck(WatchdogSettings settings, LocalDaemon daemon) {
         Optional<Status> status = daemon.status();
         Map<Integer, BackendSighting> seen = new TreeMap<>();
         if (status.isPresent()) {
-            BackendTargets backends =
-                    BackendTargets.of(
-                            settings.bridge(),
-                            new DatabaseDriver.Secrets(
-                                    UserFiles.keyFile(), UserFiles.pcpPassfile()));
-            try (RoleSurvey survey = new RoleSurvey(backends.replication())) {
-                for (BackendSighting one :
-                        survey.survey(backends.targets(), CheckLimits.CONNECT_MAX)) {
-                    seen.put(one.id(), one);
-                }
-            }
+            LoginsCheck.sightings(LoginsCheck.targets(settings))
+                    .forEach(one -> seen.put(one.id(), one));
         }
         return findings(status, seen);
     }
@@ -69,9 +55,7 @@ record BackendStatusCheck(WatchdogSettings settings, LocalDaemon daemon) {
         if (!served && found.stream().noneMatch(one -> one.result() == Result.FAIL)) {
             found.add(withoutPrimary(seen));
         }
-        return found.isEmpty()
-                ? ok("there is a primary, and each backend that answers is attached").alone()
-                : found;
+        return okIfNone(found, "there is a primary, and each backend that answers is attached");
     }
 
     /// Whoever promoted a standby beside a living primary would split the data.

@@ -1,7 +1,7 @@
 package org.pgwatchdog.daemon.doctor.host;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
-import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.nio.file.Files;
@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.bridge.conf.WatchdogSettings.VipMethod;
 import org.pgwatchdog.daemon.bridge.FollowScript;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.vip.ConfigProblem;
@@ -38,12 +37,14 @@ record CommandsCheck(NodeSubject subject) {
                 ShellProgram.of(text)
                         .flatMap(program -> problem(key, program))
                         .ifPresent(findings::add));
-        findings.addAll(
-                SudoCheck.look(withAddress(commands), subject.settings().vip().delegateIp()));
+        // The programs for the virtual IP are among the problems above; only their sudo is left.
+        Map<String, String> withAddress = new LinkedHashMap<>(commands);
+        withAddress.putAll(subject.addressCommands());
+        findings.addAll(SudoCheck.look(withAddress, subject.settings().vip().delegateIp()));
         ping().ifPresent(findings::add);
         leftBehind().ifPresent(findings::add);
         deletesUnasked().ifPresent(findings::add);
-        return findings.isEmpty() ? ok(names(commands)).alone() : findings;
+        return okIfNone(findings, names(commands));
     }
 
     /// The configured shell commands by parameter, without those that a daemon with this configuration never runs.
@@ -55,26 +56,14 @@ record CommandsCheck(NodeSubject subject) {
         if (!settings.lifecheck().trustedServers().isEmpty()) {
             all.put("trusted_server_command", settings.lifecheck().trustedServerCommand());
         }
-        if (settings.bridge().mode() != BridgeSettings.Mode.OFF) {
-            BridgeSettings.Commands bridge = settings.bridge().commands();
-            all.put("failover_command", bridge.failover());
-            all.put("failback_command", bridge.failback());
-            all.put(new WrittenNames(subject).of("follow_primary_command"), bridge.followPrimary());
-        }
+        all.putAll(subject.backendCommands(followPrimary()));
         all.values().removeIf(String::isBlank);
         return all;
     }
 
-    /// Also those for the virtual IP, whose programs the check of the virtual IP looks at.
-    private Map<String, String> withAddress(Map<String, String> commands) {
-        WatchdogSettings.Vip vip = subject.settings().vip();
-        Map<String, String> all = new LinkedHashMap<>(commands);
-        if (subject.vip().address().isPresent() && vip.methods().contains(VipMethod.COMMAND)) {
-            all.put("if_up_cmd", vip.commands().ifUpCmd());
-            all.put("if_down_cmd", vip.commands().ifDownCmd());
-            all.put("arping_cmd", vip.commands().arpingCmd());
-        }
-        return all;
+    /// The name that the operator uses.
+    private String followPrimary() {
+        return new WrittenNames(subject).of("follow_primary_command");
     }
 
     private static Optional<CheckFinding> problem(String key, ShellProgram program) {
@@ -103,7 +92,7 @@ record CommandsCheck(NodeSubject subject) {
                         && backends > 2
                         && bridge.commands().promotes()
                         && bridge.commands().followPrimary().isBlank();
-        String key = new WrittenNames(subject).of("follow_primary_command");
+        String key = followPrimary();
         return alone
                 ? Optional.of(
                         warn(
@@ -136,11 +125,10 @@ record CommandsCheck(NodeSubject subject) {
 
     /// Checks for `ping`, which is needed to verify an address that was raised by commands.
     private Optional<CheckFinding> ping() {
-        WatchdogSettings.Vip vip = subject.settings().vip();
-        if (subject.vip().address().isEmpty() || !vip.methods().contains(VipMethod.COMMAND)) {
+        if (!subject.raisesByCommand()) {
             return Optional.empty();
         }
-        Path ping = Path.of(vip.commands().pingPath(), "ping");
+        Path ping = Path.of(subject.settings().vip().commands().pingPath(), "ping");
         return Files.isExecutable(ping) || subject.vip().local()
                 ? Optional.empty()
                 : Optional.of(
@@ -151,8 +139,7 @@ record CommandsCheck(NodeSubject subject) {
 
     private String names(Map<String, String> commands) {
         var names = new ArrayList<String>();
-        WatchdogSettings.Vip vip = subject.settings().vip();
-        if (subject.vip().address().isPresent() && vip.methods().contains(VipMethod.COMMAND)) {
+        if (subject.raisesByCommand()) {
             names.add("if_up_cmd");
             names.add("if_down_cmd");
         }

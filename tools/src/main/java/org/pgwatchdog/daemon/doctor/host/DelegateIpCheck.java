@@ -15,8 +15,8 @@ import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 /// `delegate-ip`: all nodes that the running daemon knows have the same virtual IP.
 record DelegateIpCheck(WatchdogSettings settings, LocalDaemon daemon) {
     List<CheckFinding> look() {
-        return finding(settings.vip().delegateIp().orElse(""), daemon.status().map(Status::vip))
-                .alone();
+        String here = settings.vip().delegateIp().orElse("");
+        return finding(here, daemon.status().map(Status::vip)).alone();
     }
 
     /// @param here `delegate_ip` from the configuration files

@@ -1,7 +1,7 @@
 package org.pgwatchdog.daemon.doctor.host;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
-import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.net.NetworkInterface;
@@ -10,10 +10,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.bridge.conf.WatchdogSettings.VipMethod;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.vip.DeviceNames;
 
@@ -32,13 +33,11 @@ record DevicesCheck(NodeSubject subject) {
         var findings = new ArrayList<CheckFinding>();
         named.forEach(
                 (device, where) -> findings.addAll(problem(device, String.join(", ", where))));
-        if (!findings.isEmpty()) {
-            return findings;
-        }
-        return ok(named.isEmpty()
+        return okIfNone(
+                findings,
+                named.isEmpty()
                         ? "the configuration names no interface"
-                        : "up: " + String.join(", ", named.keySet()))
-                .alone();
+                        : "up: " + String.join(", ", named.keySet()));
     }
 
     private static List<CheckFinding> problem(String device, String where) {
@@ -69,25 +68,18 @@ record DevicesCheck(NodeSubject subject) {
         WatchdogSettings settings = subject.settings();
         Map<String, Set<String>> all = new LinkedHashMap<>();
         if (settings.lifecheck().method() == WatchdogSettings.LifecheckMethod.HEARTBEAT) {
-            settings.heartbeat()
-                    .listeners()
-                    .forEach(one ->
-                            one.device().ifPresent(device -> add(all, device, "heartbeat_device")));
-            settings.heartbeat()
-                    .destinations()
-                    .forEach(one ->
-                            one.device().ifPresent(device -> add(all, device, "heartbeat_device")));
+            Stream.concat(
+                            settings.heartbeat().listeners().stream().map(one -> one.device()),
+                            settings.heartbeat().destinations().stream().map(one -> one.device()))
+                    .flatMap(Optional::stream)
+                    .forEach(device -> add(all, device, "heartbeat_device"));
         }
         settings.vip().monitoredInterfaces().stream()
                 .filter(device -> !device.equals(ANY))
                 .forEach(device -> add(all, device, "wd_monitoring_interfaces_list"));
-        if (subject.vip().address().isPresent()
-                && settings.vip().methods().contains(VipMethod.COMMAND)) {
-            WatchdogSettings.VipCommands commands = settings.vip().commands();
-            inCommand(commands.ifUpCmd()).forEach(device -> add(all, device, "if_up_cmd"));
-            inCommand(commands.ifDownCmd()).forEach(device -> add(all, device, "if_down_cmd"));
-            inCommand(commands.arpingCmd()).forEach(device -> add(all, device, "arping_cmd"));
-        }
+        subject.addressCommands()
+                .forEach((key, command) ->
+                        inCommand(command).forEach(device -> add(all, device, key)));
         return all;
     }
 

@@ -1,7 +1,7 @@
 package org.pgwatchdog.daemon.doctor.host;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
-import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
 
 import java.time.Duration;
@@ -51,9 +51,7 @@ final class HeartbeatsCheck {
                                         + "/udp, then --reload), and on the way from there"));
             }
         }
-        return found.isEmpty()
-                ? ok("UDP " + port + ": they come from all nodes that are connected").alone()
-                : found;
+        return okIfNone(found, "UDP " + port + ": they come from all nodes that are connected");
     }
 
     private static boolean isSilent(Status.Node node) {

@@ -44,7 +44,7 @@ public final class HostChecks {
                                 _ -> address.device()),
                         Check.of("devices", _ -> new DevicesCheck(subject).look()),
                         Check.of("privileges", _ -> address.privileges()),
-                        Check.of("sandbox", _ -> new SandboxCheck(settings).look()),
+                        Check.of("sandbox", _ -> new SandboxCheck(subject).look()),
                         Check.when(
                                 subject.vip().address().isPresent(),
                                 "delegate_ip is empty",
@@ -57,7 +57,7 @@ public final class HostChecks {
                         HeartbeatsCheck.of(settings, daemon),
                         Check.of("delegate-ip", _ -> new DelegateIpCheck(settings, daemon).look()),
                         WitnessCheck.of(settings),
-                        Check.of("pause", _ -> new PauseCheck(daemon).look()),
+                        Check.of("pause", _ -> PauseCheck.finding(daemon.status()).alone()),
                         Check.of("releases", _ -> new ReleasesCheck(subject, daemon).look()),
                         Check.when(
                                 !settings.lifecheck().trustedServers().isEmpty(),
@@ -98,16 +98,15 @@ public final class HostChecks {
     private static List<Check> databases(
             WatchdogSettings settings, NetworkChecks network, LocalDaemon daemon) {
         BridgeSettings bridge = settings.bridge();
+        boolean hasBackends = bridge.backends().stream().anyMatch(BridgeSettings.Backend::isUsed);
         return List.of(
                 Check.when(
-                        bridge.backends().stream().anyMatch(BridgeSettings.Backend::isUsed),
+                        hasBackends,
                         "no backend is configured",
                         "backends",
                         _ -> network.backends()),
                 Check.when(
-                        bridge.mode() != BridgeSettings.Mode.OFF
-                                && bridge.backends().stream()
-                                        .anyMatch(BridgeSettings.Backend::isUsed),
+                        bridge.mode() != BridgeSettings.Mode.OFF && hasBackends,
                         "there is no bridge to backends",
                         "backend-logins",
                         _ -> new LoginsCheck(settings).look()),

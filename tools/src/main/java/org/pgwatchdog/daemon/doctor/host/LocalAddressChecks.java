@@ -2,6 +2,7 @@ package org.pgwatchdog.daemon.doctor.host;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.net.NetworkInterface;
@@ -69,7 +70,7 @@ record LocalAddressChecks(NodeSubject subject) {
                                 "this user may not announce the address to its neighbours",
                                 remedy(Privilege.ANNOUNCE_ADDRESSES)));
             }
-            return findings.isEmpty() ? ok("CAP_NET_ADMIN, CAP_NET_RAW").alone() : findings;
+            return okIfNone(findings, "CAP_NET_ADMIN, CAP_NET_RAW");
         }
         return ok("none is needed").alone();
     }
@@ -80,7 +81,7 @@ record LocalAddressChecks(NodeSubject subject) {
 
     /// Whether the configured command needs this process's own rights to change interfaces.
     private boolean commandNeedsRights() {
-        if (subject.vip().address().isEmpty() || !vip().methods().contains(VipMethod.COMMAND)) {
+        if (!subject.raisesByCommand()) {
             return false;
         }
         WatchdogSettings.VipCommands commands = vip().commands();

@@ -1,7 +1,7 @@
 package org.pgwatchdog.daemon.doctor.host;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
-import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.util.ArrayList;
@@ -24,10 +24,7 @@ import org.pgwatchdog.session.FailureKind;
 /// the new primary. The check `backends` reports those that do not answer.
 record LoginsCheck(WatchdogSettings settings) {
     List<CheckFinding> look() {
-        BackendTargets backends =
-                BackendTargets.of(
-                        settings.bridge(),
-                        new DatabaseDriver.Secrets(UserFiles.keyFile(), UserFiles.pcpPassfile()));
+        BackendTargets backends = targets(settings);
         var findings = new ArrayList<CheckFinding>();
         // Nobody asks for the primary where one backend is flagged as it, and such a cluster may
         // have no sr_check_user.
@@ -35,10 +32,7 @@ record LoginsCheck(WatchdogSettings settings) {
                 settings.bridge().backends().stream()
                         .anyMatch(one -> one.isUsed() && one.flag().alwaysPrimary());
         if (!flagged) {
-            try (RoleSurvey survey = new RoleSurvey(backends.replication())) {
-                survey.survey(backends.targets(), CheckLimits.CONNECT_MAX)
-                        .forEach(sighting -> role(sighting, findings));
-            }
+            sightings(backends).forEach(sighting -> role(sighting, findings));
         }
         if (settings.bridge().mode() == BridgeSettings.Mode.MANAGED) {
             try (BackendProbe probe = new BackendProbe()) {
@@ -47,30 +41,41 @@ record LoginsCheck(WatchdogSettings settings) {
                         .forEach(target -> health(probe, target, findings));
             }
         }
-        return findings.isEmpty()
-                ? ok("the backends accept the users of the health check and of sr_check").alone()
-                : findings;
+        return okIfNone(
+                findings, "the backends accept the users of the health check and of sr_check");
+    }
+
+    /// The backends with the logins of the bridge.
+    static BackendTargets targets(WatchdogSettings settings) {
+        return BackendTargets.of(
+                settings.bridge(),
+                new DatabaseDriver.Secrets(UserFiles.keyFile(), UserFiles.pcpPassfile()));
+    }
+
+    /// What they say of themselves.
+    static List<BackendSighting> sightings(BackendTargets backends) {
+        try (RoleSurvey survey = new RoleSurvey(backends.replication())) {
+            return survey.survey(backends.targets(), CheckLimits.CONNECT_MAX);
+        }
     }
 
     private static void role(BackendSighting sighting, List<CheckFinding> findings) {
+        String refuses = "backend " + sighting.id() + " refuses sr_check_user, ";
+        String remedy = "correct sr_check_user, sr_check_password, sr_check_database";
         sighting.problem()
                 .filter(failed -> failed.kind() == FailureKind.REFUSES)
                 .map(failed ->
                         sighting.outcome() instanceof ProbeOutcome.Answered
                                 ? warn(
-                                        "backend "
-                                                + sighting.id()
-                                                + " refuses sr_check_user, and is asked as"
-                                                + " health_check_user instead: "
+                                        refuses
+                                                + "and is asked as health_check_user instead: "
                                                 + failed.reason(),
-                                        "correct sr_check_user, sr_check_password, sr_check_database")
+                                        remedy)
                                 : fail(
-                                        "backend "
-                                                + sighting.id()
-                                                + " refuses sr_check_user, so a failover cannot find the"
-                                                + " new primary: "
+                                        refuses
+                                                + "so a failover cannot find the new primary: "
                                                 + failed.reason(),
-                                        "correct sr_check_user, sr_check_password, sr_check_database"))
+                                        remedy))
                 .ifPresent(findings::add);
     }
 

@@ -2,6 +2,7 @@ package org.pgwatchdog.daemon.doctor.host;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ record NetworkChecks(WatchdogSettings settings) {
 
     List<CheckFinding> peers() {
         List<CheckFinding> findings = sideBySide(settings.cluster().remotes(), NetworkChecks::peer);
-        return findings.isEmpty() ? ok("this node is alone").alone() : findings;
+        return okIfNone(findings, "this node is alone");
     }
 
     private static CheckFinding peer(NodeAddress node) {
@@ -133,16 +134,7 @@ record NetworkChecks(WatchdogSettings settings) {
         List<String> servers = settings.lifecheck().trustedServers();
         var ping = pinging(command);
         List<CheckFinding> each =
-                sideBySide(
-                        servers,
-                        server ->
-                                switch (ping.ask(server)) {
-                                    case ProbeOutcome.Answered _ -> ok(server + " answers");
-                                    case ProbeOutcome.Failed(var reason, _) ->
-                                            warn(
-                                                    server + " does not answer: " + reason,
-                                                    "let ICMP echo through, or name another server");
-                                });
+                sideBySide(servers, server -> pinged(server, ping.ask(server), "server"));
         if (each.stream().anyMatch(one -> !one.isBad())) {
             return each;
         }
@@ -172,19 +164,24 @@ record NetworkChecks(WatchdogSettings settings) {
     private static CheckFinding partitionTarget(Target target) {
         return switch (target) {
             case Target.Ping(var host) ->
-                    switch (pinging(Optional.empty()).ask(host)) {
-                        case ProbeOutcome.Answered _ -> ok("ping:" + host + " answers");
-                        case ProbeOutcome.Failed(var reason, _) ->
-                                warn(
-                                        "ping:" + host + " does not answer: " + reason,
-                                        "let ICMP echo through, or name another target");
-                    };
+                    pinged("ping:" + host, pinging(Optional.empty()).ask(host), "target");
             case Target.Tcp(var host, var port) ->
                     TcpProbe.of(host, port, CheckLimits.CONNECT_MAX) instanceof TcpProbe.Answered
                             ? ok("tcp:" + new Endpoint(host, port) + " answers")
                             : warn(
                                     "tcp:" + new Endpoint(host, port) + " does not answer",
                                     "let TCP " + port + " through, or name another target");
+        };
+    }
+
+    /// @param kind what the configuration calls it
+    private static CheckFinding pinged(String name, ProbeOutcome outcome, String kind) {
+        return switch (outcome) {
+            case ProbeOutcome.Answered _ -> ok(name + " answers");
+            case ProbeOutcome.Failed(var reason, _) ->
+                    warn(
+                            name + " does not answer: " + reason,
+                            "let ICMP echo through, or name another " + kind);
         };
     }
 

@@ -2,6 +2,7 @@ package org.pgwatchdog.daemon.doctor.host;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.io.IOException;
@@ -110,11 +111,10 @@ record NodeChecks(NodeSubject subject) {
                             "make room on its disk, or mount it so that the daemon's user may write there"));
         }
         wanted.putIfAbsent(state, "state_dir");
-        return findings.isEmpty()
-                ? ok(String.join(", ", wanted.keySet().stream().map(Path::toString).toList())
-                                + " can be written to")
-                        .alone()
-                : findings;
+        return okIfNone(
+                findings,
+                String.join(", ", wanted.keySet().stream().map(Path::toString).toList())
+                        + " can be written to");
     }
 
     private static boolean isReadableByAll(Path file) {

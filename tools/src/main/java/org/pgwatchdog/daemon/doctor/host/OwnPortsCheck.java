@@ -2,6 +2,7 @@ package org.pgwatchdog.daemon.doctor.host;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
@@ -47,7 +48,7 @@ record OwnPortsCheck(WatchdogSettings settings, WrittenNames names, LocalDaemon 
                 for (Port port : ports) {
                     taken(port).ifPresent(findings::add);
                 }
-                yield findings.isEmpty() ? ok("free: " + all).alone() : findings;
+                yield okIfNone(findings, "free: " + all);
             }
         };
     }

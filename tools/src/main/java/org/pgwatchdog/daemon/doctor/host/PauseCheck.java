@@ -4,17 +4,13 @@ import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
-import java.util.List;
 import java.util.Optional;
-import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 
 /// `pause`: nobody has forgotten to end a pause of the cluster.
-record PauseCheck(LocalDaemon daemon) {
-    List<CheckFinding> look() {
-        return finding(daemon.status()).alone();
-    }
+final class PauseCheck {
+    private PauseCheck() {}
 
     /// @param status the running daemon's status
     static CheckFinding finding(Optional<Status> status) {

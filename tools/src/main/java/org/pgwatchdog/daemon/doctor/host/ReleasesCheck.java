@@ -1,6 +1,7 @@
 package org.pgwatchdog.daemon.doctor.host;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
@@ -91,6 +92,6 @@ record ReleasesCheck(NodeSubject subject, LocalDaemon daemon) {
                             warn("node " + node.id() + ": " + problem.cause(), problem.remedy()))
                     .ifPresent(found::add);
         }
-        return found.isEmpty() ? ok("no known problem with those that answer").alone() : found;
+        return okIfNone(found, "no known problem with those that answer");
     }
 }

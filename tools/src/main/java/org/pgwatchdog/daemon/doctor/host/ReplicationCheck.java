@@ -1,7 +1,7 @@
 package org.pgwatchdog.daemon.doctor.host;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
-import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.io.IOException;
@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
@@ -49,12 +49,11 @@ record ReplicationCheck(WatchdogSettings settings, LocalDaemon daemon) {
             }
         }
         servers.forEach((backend, server) -> findings.addAll(look(plan, backend, server, status)));
-        return findings.isEmpty()
-                ? ok(servers.isEmpty()
-                                ? "no backend is on this host"
-                                : "the PostgreSQL of this host can follow the others, and be rewound")
-                        .alone()
-                : findings;
+        return okIfNone(
+                findings,
+                servers.isEmpty()
+                        ? "no backend is on this host"
+                        : "the PostgreSQL of this host can follow the others, and be rewound");
     }
 
     /// What the running daemon knows of all backends.
@@ -88,27 +87,18 @@ record ReplicationCheck(WatchdogSettings settings, LocalDaemon daemon) {
                                                         ? ", on the primary's host"
                                                         : "")));
             }
-            // At the same time, because a host that is off takes seconds.
-            List<CompletableFuture<Optional<CheckFinding>>> logins =
+            List<Integer> others =
                     plan.members().stream()
                             .map(ReplicationPlan.Member::backend)
                             .filter(other -> other != backend)
-                            .map(other ->
-                                    CompletableFuture.supplyAsync(
-                                            () ->
-                                                    needs.loginFailure(other)
-                                                            .map(why ->
-                                                                    warn(
-                                                                            name
-                                                                                    + " could not follow backend "
-                                                                                    + other
-                                                                                    + ": "
-                                                                                    + why,
-                                                                            "if that one runs, correct its pg_hba.conf or the password of "
-                                                                                    + plan.user())),
-                                            task -> Thread.ofVirtual().start(task)))
                             .toList();
-            logins.forEach(login -> login.join().ifPresent(findings::add));
+            // At the same time, because a host that is off takes seconds.
+            Task.each(
+                            "doctor-login",
+                            others,
+                            others.size(),
+                            other -> login(plan, needs, name, other))
+                    .forEach(problem -> problem.ifPresent(findings::add));
             OptionalInt bare = withoutDaemon(status);
             if (bare.isPresent() && !needs.isSuperuser()) {
                 findings.add(
@@ -127,6 +117,14 @@ record ReplicationCheck(WatchdogSettings settings, LocalDaemon daemon) {
                             "start it, and let the owner of its files in: 'local all postgres peer' in pg_hba.conf"));
         }
         return findings;
+    }
+
+    private static Optional<CheckFinding> login(
+            ReplicationPlan plan, Prerequisites needs, String name, int other) {
+        String remedy =
+                "if that one runs, correct its pg_hba.conf or the password of " + plan.user();
+        return needs.loginFailure(other)
+                .map(why -> warn(name + " could not follow backend " + other + ": " + why, remedy));
     }
 
     /// A backend on whose host there is no node, or only a native one.

@@ -1,7 +1,7 @@
 package org.pgwatchdog.daemon.doctor.host;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
-import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,15 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
-import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.bridge.conf.WatchdogSettings.VipMethod;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.wiring.OwnAddress;
 import org.pgwatchdog.session.HostMounts;
 
 /// `sandbox`: programs started by this process have the rights that the configured commands need. A service manager may
 /// restrict them.
-record SandboxCheck(WatchdogSettings settings) {
+record SandboxCheck(NodeSubject subject) {
     private static final Pattern SUDO = Pattern.compile("(^|[\\s;&|(/])sudo\\s");
     private static final Path STATUS = Path.of("/proc/self/status");
     private static final String ROOT = "root";
@@ -41,16 +39,14 @@ record SandboxCheck(WatchdogSettings settings) {
                         }
                     });
         }
-        settings.bridge().backends().stream()
+        subject.settings().bridge().backends().stream()
                 .filter(BridgeSettings.Backend::isUsed)
                 .forEach(backend -> {
                     socket(backend, findings);
                     data(backend, findings);
                 });
-        return findings.isEmpty()
-                ? ok("the service hides no files from commands and takes no rights from them")
-                        .alone()
-                : findings;
+        return okIfNone(
+                findings, "the service hides no files from commands and takes no rights from them");
     }
 
     private static void socket(BridgeSettings.Backend backend, List<CheckFinding> findings) {
@@ -92,21 +88,10 @@ record SandboxCheck(WatchdogSettings settings) {
 
     /// All commands that a takeover or failover runs, by parameter.
     private Map<String, String> commands() {
-        Map<String, String> all = new LinkedHashMap<>();
-        WatchdogSettings.Vip vip = settings.vip();
-        if (vip.delegateIp().isPresent() && vip.methods().contains(VipMethod.COMMAND)) {
-            all.put("if_up_cmd", vip.commands().ifUpCmd());
-            all.put("if_down_cmd", vip.commands().ifDownCmd());
-            all.put("arping_cmd", vip.commands().arpingCmd());
-        }
-        all.put("wd_escalation_command", vip.escalationCommand());
-        all.put("wd_de_escalation_command", vip.deEscalationCommand());
-        BridgeSettings.Commands bridge = settings.bridge().commands();
-        if (settings.bridge().mode() != BridgeSettings.Mode.OFF) {
-            all.put("failover_command", bridge.failover());
-            all.put("failback_command", bridge.failback());
-            all.put("follow_primary_command", bridge.followPrimary());
-        }
+        Map<String, String> all = new LinkedHashMap<>(subject.addressCommands());
+        all.put("wd_escalation_command", subject.settings().vip().escalationCommand());
+        all.put("wd_de_escalation_command", subject.settings().vip().deEscalationCommand());
+        all.putAll(subject.backendCommands("follow_primary_command"));
         return all;
     }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.pgwatchdog.vip.FileTrust;
 
 /// The first program of a shell command, and whether it can be run.
@@ -62,11 +63,11 @@ sealed interface ShellProgram {
         return FileTrust.writableByOthers(file) ? new ChangeableByOthers(file) : new InOrder();
     }
 
-    private static java.util.stream.Stream<String> path() {
+    private static Stream<String> path() {
         String own = System.getenv("PATH");
-        return java.util.stream.Stream.concat(
+        return Stream.concat(
                 own == null
-                        ? java.util.stream.Stream.empty()
+                        ? Stream.empty()
                         : Arrays.stream(own.split(":")).filter(one -> !one.isEmpty()),
                 USUAL_PATH.stream());
     }
