@@ -142,13 +142,7 @@ final class AwsVip implements DemoVip {
     /// Refuses to run if this host is in the network of the address. Nodes would then probe the address, and packets
     /// could reach a real host.
     private static void refuseIfNear() throws IOException {
-        Optional<NetworkInterface> near =
-                NetworkInterface.networkInterfaces()
-                        .filter(each ->
-                                each.inetAddresses()
-                                        .anyMatch(
-                                                one -> one.getHostAddress().startsWith("20.0.0.")))
-                        .findFirst();
+        Optional<NetworkInterface> near = DemoVip.interfaceNear(ADDRESS);
         if (near.isPresent()) {
             throw new IOException(
                     "this host has addresses in 20.0.0.0/24 itself, on "

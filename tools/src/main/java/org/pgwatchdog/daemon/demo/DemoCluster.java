@@ -83,15 +83,7 @@ final class DemoCluster implements AutoCloseable {
     public void close() throws IOException {
         List<Thread> stopping = new ArrayList<>();
         for (DemoNode node : nodes) {
-            stopping.add(
-                    Thread.ofVirtual()
-                            .start(() -> {
-                                try {
-                                    node.stop();
-                                } catch (InterruptedException _) {
-                                    node.kill();
-                                }
-                            }));
+            stopping.add(Thread.ofVirtual().start(node::stop));
         }
         try {
             for (Thread thread : stopping) {
@@ -158,7 +150,7 @@ final class DemoCluster implements AutoCloseable {
                                 ports.pool(id),
                                 NODES - id,
                                 own,
-                                ports.http().get(id),
+                                httpPort(id),
                                 id,
                                 postgres.server(id).data()));
         vip.settings(id).forEach(line -> text.append(line).append('\n'));

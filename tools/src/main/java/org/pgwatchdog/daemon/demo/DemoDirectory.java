@@ -1,20 +1,17 @@
 package org.pgwatchdog.daemon.demo;
 
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.pgwatchdog.command.time.Waits;
 
 /// The directory with the demonstration's files. Each run creates a new one and removes it at the end, so that runs
@@ -74,7 +71,7 @@ final class DemoDirectory implements AutoCloseable {
     public void close() throws IOException {
         for (int removal = 1; ; removal++) {
             try {
-                remove();
+                remove(path);
                 return;
             } catch (IOException stuck) {
                 if (removal == REMOVALS_MAX) {
@@ -87,20 +84,16 @@ final class DemoDirectory implements AutoCloseable {
         }
     }
 
-    private static Set<Path> places() {
-        Set<Path> places = new LinkedHashSet<>();
-        for (String variable : List.of("TMPDIR", "", "HOME")) {
-            if (variable.isEmpty()) {
-                places.add(Path.of(System.getProperty("java.io.tmpdir")));
-                places.add(Path.of("/var/tmp"));
-            } else {
-                String value = System.getenv(variable);
-                if (value != null && value.startsWith("/")) {
-                    places.add(Path.of(value));
-                }
-            }
-        }
-        return places;
+    private static List<Path> places() {
+        return Stream.of(
+                        System.getenv("TMPDIR"),
+                        System.getProperty("java.io.tmpdir"),
+                        "/var/tmp",
+                        System.getenv("HOME"))
+                .filter(place -> place != null && place.startsWith("/"))
+                .map(Path::of)
+                .distinct()
+                .toList();
     }
 
     private Optional<String> obstacle(OrdinaryUser user) throws IOException, InterruptedException {
@@ -129,26 +122,14 @@ final class DemoDirectory implements AutoCloseable {
         return Optional.empty();
     }
 
-    private void remove() throws IOException {
-        if (!Files.exists(path)) {
-            return;
+    private static void remove(Path file) throws IOException {
+        if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
+            try (DirectoryStream<Path> entries = Files.newDirectoryStream(file)) {
+                for (Path entry : entries) {
+                    remove(entry);
+                }
+            }
         }
-        Files.walkFileTree(
-                path,
-                new SimpleFileVisitor<>() {
-                    @Override
-                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-                            throws IOException {
-                        Files.deleteIfExists(file);
-                        return FileVisitResult.CONTINUE;
-                    }
-
-                    @Override
-                    public FileVisitResult postVisitDirectory(
-                            Path directory, @Nullable IOException failed) throws IOException {
-                        Files.deleteIfExists(directory);
-                        return FileVisitResult.CONTINUE;
-                    }
-                });
+        Files.deleteIfExists(file);
     }
 }

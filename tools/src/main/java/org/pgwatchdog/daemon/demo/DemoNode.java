@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.client.Status;
@@ -50,7 +49,10 @@ final class DemoNode {
 
     /// Starts the relay and the process.
     void start() throws IOException {
-        pool = new TcpRelay(ports.pool(id), this::target);
+        // A new client is led to the primary that this node knows then.
+        pool =
+                new TcpRelay(
+                        ports.pool(id), () -> primary().map(one -> postgres.server(one).port()));
         List<String> command = new ArrayList<>(java);
         command.addAll(List.of("run", "-f", config.toString(), "--node-id", String.valueOf(id)));
         ProcessBuilder builder = new ProcessBuilder(command);
@@ -61,13 +63,6 @@ final class DemoNode {
                         .redirectError(
                                 ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile()))
                         .start();
-    }
-
-    /// Where a new client is led: to the primary that this node knows now.
-    private TcpRelay.Target target() {
-        return primary()
-                .<TcpRelay.Target>map(one -> new TcpRelay.Target.Port(postgres.server(one).port()))
-                .orElseGet(TcpRelay.Target.Nowhere::new);
     }
 
     /// The databases as this node sees them; none if it does not answer.
@@ -109,16 +104,26 @@ final class DemoNode {
         }
     }
 
-    /// Stops the process with SIGTERM, and with SIGKILL if that fails.
-    void stop() throws InterruptedException {
+    /// Stops the process in order, and closes its relay.
+    void stop() {
         if (process != null) {
-            process.destroy();
-            if (!process.waitFor(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-                process.destroyForcibly();
-            }
+            stop(process, STOP_LIMIT);
         }
         if (pool != null) {
             pool.close();
+        }
+    }
+
+    /// Stops a process with SIGTERM, and with SIGKILL if that fails or this thread is interrupted.
+    static void stop(Process process, Duration limit) {
+        process.destroy();
+        try {
+            if (!process.waitFor(limit)) {
+                process.destroyForcibly();
+            }
+        } catch (InterruptedException _) {
+            process.destroyForcibly();
+            Thread.currentThread().interrupt();
         }
     }
 

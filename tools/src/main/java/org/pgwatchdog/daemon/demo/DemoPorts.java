@@ -3,7 +3,6 @@ package org.pgwatchdog.daemon.demo;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,38 +14,39 @@ record DemoPorts(
         List<Integer> heartbeats,
         List<Integer> http) {
     static DemoPorts free(int nodes) throws IOException {
-        List<AutoCloseable> held = new ArrayList<>();
+        List<Integer> tcp = freeTcp(3 * nodes);
+        return new DemoPorts(
+                tcp.subList(0, nodes),
+                tcp.subList(nodes, 2 * nodes),
+                freeUdp(nodes),
+                tcp.subList(2 * nodes, 3 * nodes));
+    }
+
+    /// That many ports for TCP. All are held until the last is chosen, so that they differ.
+    static List<Integer> freeTcp(int count) throws IOException {
+        List<ServerSocket> held = new ArrayList<>();
         try {
-            List<List<Integer>> tcp = new ArrayList<>();
-            for (int kind = 0; kind < 3; kind++) {
-                List<Integer> ports = new ArrayList<>();
-                for (int node = 0; node < nodes; node++) {
-                    ServerSocket socket = new ServerSocket();
-                    held.add(socket);
-                    socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-                    ports.add(socket.getLocalPort());
-                }
-                tcp.add(ports);
+            while (held.size() < count) {
+                held.add(new ServerSocket(0, 0, InetAddress.getLoopbackAddress()));
             }
-            List<Integer> udp = new ArrayList<>();
-            for (int node = 0; node < nodes; node++) {
-                DatagramSocket socket =
-                        new DatagramSocket(
-                                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-                held.add(socket);
-                udp.add(socket.getLocalPort());
-            }
-            return new DemoPorts(tcp.get(0), tcp.get(1), List.copyOf(udp), tcp.get(2));
+            return held.stream().map(ServerSocket::getLocalPort).toList();
         } finally {
-            for (AutoCloseable socket : held) {
-                close(socket);
+            for (ServerSocket socket : held) {
+                socket.close();
             }
         }
     }
 
-    /// That many ports for TCP.
-    static List<Integer> freeTcp(int count) throws IOException {
-        return free(count).pools();
+    private static List<Integer> freeUdp(int count) throws IOException {
+        List<DatagramSocket> held = new ArrayList<>();
+        try {
+            while (held.size() < count) {
+                held.add(new DatagramSocket(0, InetAddress.getLoopbackAddress()));
+            }
+            return held.stream().map(DatagramSocket::getLocalPort).toList();
+        } finally {
+            held.forEach(DatagramSocket::close);
+        }
     }
 
     int watchdog(int node) {
@@ -55,13 +55,5 @@ record DemoPorts(
 
     int pool(int node) {
         return pools.get(node);
-    }
-
-    private static void close(AutoCloseable socket) throws IOException {
-        try {
-            socket.close();
-        } catch (Exception failed) {
-            throw new IOException("a free port could not be given back", failed);
-        }
     }
 }

@@ -1,7 +1,9 @@
 package org.pgwatchdog.daemon.demo;
 
 import java.io.IOException;
+import java.net.NetworkInterface;
 import java.util.List;
+import java.util.Optional;
 import org.pgwatchdog.daemon.client.Status;
 
 /// The virtual IP of the demonstration: the port for the client, and the configuration by which the nodes move the
@@ -24,4 +26,14 @@ interface DemoVip extends AutoCloseable {
 
     @Override
     void close() throws IOException;
+
+    /// An interface of this host with an address in the same /24 network.
+    static Optional<NetworkInterface> interfaceNear(String address) throws IOException {
+        String prefix = address.substring(0, address.lastIndexOf('.') + 1);
+        return NetworkInterface.networkInterfaces()
+                .filter(each ->
+                        each.inetAddresses()
+                                .anyMatch(one -> one.getHostAddress().startsWith(prefix)))
+                .findFirst();
+    }
 }

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Waits;
 
 /// A client that constantly inserts numbered rows, reconnects after each failure, and records the times without an answer.
 /// Uses one virtual thread; the results may be read by any thread.
@@ -113,21 +114,12 @@ final class Prober implements AutoCloseable {
                 }
             } catch (SQLException _) {
                 failed();
-                if (!pause()) {
+                if (!Waits.sleep(PAUSE)) {
                     return;
                 }
             } catch (InterruptedException _) {
                 return;
             }
-        }
-    }
-
-    private static boolean pause() {
-        try {
-            Thread.sleep(PAUSE);
-            return true;
-        } catch (InterruptedException _) {
-            return false;
         }
     }
 

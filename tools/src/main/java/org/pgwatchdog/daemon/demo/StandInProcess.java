@@ -76,15 +76,7 @@ final class StandInProcess implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroy();
-        try {
-            if (!process.waitFor(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-                process.destroyForcibly();
-            }
-        } catch (InterruptedException _) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
-        }
+        DemoNode.stop(process, STOP_LIMIT);
     }
 
     private Map<String, URI> await(Path log) throws IOException {

@@ -1,12 +1,12 @@
 package org.pgwatchdog.daemon.demo;
 
+import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -18,18 +18,12 @@ final class TcpRelay implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 256;
 
     private final ServerSocket listener;
-    private final Supplier<Target> target;
+    private final Supplier<Optional<Integer>> target;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
 
-    /// The destination of new connections.
-    sealed interface Target {
-        record Port(int port) implements Target {}
-
-        record Nowhere() implements Target {}
-    }
-
     /// @param port 0 lets the system choose
-    TcpRelay(int port, Supplier<Target> target) throws IOException {
+    /// @param target the loopback port for a new connection
+    TcpRelay(int port, Supplier<Optional<Integer>> target) throws IOException {
         this.target = target;
         this.listener = new ServerSocket();
         listener.setReuseAddress(true);
@@ -50,11 +44,7 @@ final class TcpRelay implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            listener.close();
-        } catch (IOException _) {
-            // Closing failed, but there is nothing left to do.
-        }
+        close(listener);
         cutConnections();
     }
 
@@ -76,12 +66,13 @@ final class TcpRelay implements AutoCloseable {
     private void serve(Socket client) {
         sockets.add(client);
         try (client) {
-            if (!(target.get() instanceof Target.Port(int port))) {
+            Optional<Integer> port = target.get();
+            if (port.isEmpty()) {
                 return;
             }
             try (Socket server = new Socket()) {
                 server.connect(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), port.get()),
                         CONNECT_TIMEOUT_MILLIS);
                 sockets.add(server);
                 server.setTcpNoDelay(true);
@@ -103,9 +94,7 @@ final class TcpRelay implements AutoCloseable {
 
     private static void copy(Socket from, Socket to) {
         try {
-            InputStream in = from.getInputStream();
-            OutputStream out = to.getOutputStream();
-            in.transferTo(out);
+            from.getInputStream().transferTo(to.getOutputStream());
         } catch (IOException _) {
             // One side has disconnected.
         } finally {
@@ -114,7 +103,7 @@ final class TcpRelay implements AutoCloseable {
         }
     }
 
-    private static void close(Socket socket) {
+    private static void close(Closeable socket) {
         try {
             socket.close();
         } catch (IOException _) {

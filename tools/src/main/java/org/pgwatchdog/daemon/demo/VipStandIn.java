@@ -1,7 +1,6 @@
 package org.pgwatchdog.daemon.demo;
 
 import java.io.IOException;
-import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -9,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.daemon.client.Status;
 
 /// Replaces the virtual IP on machines where the user may not add an address: a loopback port that leads to the node
@@ -35,13 +35,7 @@ final class VipStandIn implements DemoVip {
                 script(
                         directory.resolve("vip-down"),
                         "#!/bin/sh\n[ \"$(cat \"$2\" 2>/dev/null)\" != \"$1\" ] || rm -f \"$2\"\n");
-        this.relay =
-                new TcpRelay(
-                        0,
-                        () ->
-                                holder().<TcpRelay.Target>map(
-                                                id -> new TcpRelay.Target.Port(poolPorts.get(id)))
-                                        .orElseGet(TcpRelay.Target.Nowhere::new));
+        this.relay = new TcpRelay(0, () -> holder().map(poolPorts::get));
         Thread.ofVirtual().name("vip holder").start(this::cutWhenMoved);
     }
 
@@ -51,10 +45,7 @@ final class VipStandIn implements DemoVip {
     /// @throws IOException if this host is in all of these networks
     private static String unusedAddress() throws IOException {
         for (String candidate : List.of("203.0.113.100", "198.51.100.100", "192.0.2.100")) {
-            String prefix = candidate.substring(0, candidate.lastIndexOf('.') + 1);
-            if (NetworkInterface.networkInterfaces()
-                    .flatMap(NetworkInterface::inetAddresses)
-                    .noneMatch(address -> address.getHostAddress().startsWith(prefix))) {
+            if (DemoVip.interfaceNear(candidate).isEmpty()) {
                 return candidate;
             }
         }
@@ -117,9 +108,7 @@ final class VipStandIn implements DemoVip {
                 relay.cutConnections();
                 before = now;
             }
-            try {
-                Thread.sleep(LOOK_PERIOD);
-            } catch (InterruptedException _) {
+            if (!Waits.sleep(LOOK_PERIOD)) {
                 return;
             }
         }
