@@ -66,10 +66,12 @@ record ClusterTakeover(List<View> views) {
 
     /// The view on which the report is based: the new leader's, or else the first one.
     View main() {
-        return views.stream()
-                .filter(view -> view.node() == to())
-                .findFirst()
-                .orElseGet(views::getFirst);
+        return viewOf(to()).orElseGet(views::getFirst);
+    }
+
+    /// Empty if that node has noted no new leader at that time.
+    Optional<View> viewOf(int node) {
+        return views.stream().filter(view -> view.node() == node).findFirst();
     }
 
     /// Why the old leader was given up, as the new leader tells it; if it does not know, as the first node that does.

@@ -2,6 +2,7 @@ package org.pgwatchdog.daemon.explain;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Predicate;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.json.JsonIn;
 import org.pgwatchdog.daemon.json.JsonOut;
@@ -30,25 +31,27 @@ sealed interface HistoryQuestion {
     /// The events that match the question, oldest first.
     default List<HistoryEntry> among(List<HistoryEntry> facts) {
         return switch (this) {
-            case Takeovers _ -> {
-                List<HistoryEntry> found =
-                        facts.stream().filter(fact -> fact.takeover().isPresent()).toList();
-                yield found.subList(Math.max(0, found.size() - TAKEOVER_FACTS_MAX), found.size());
-            }
-            case OfBackends _ -> {
-                List<HistoryEntry> found =
-                        facts.stream()
-                                .filter(fact -> fact.code().equals(HistoryEntry.BRIDGE))
-                                .filter(fact -> fact.level() == NoticeLevel.ERROR)
-                                .toList();
-                yield found.subList(Math.max(0, found.size() - BACKEND_ERRORS_MAX), found.size());
-            }
+            case Takeovers _ ->
+                    newest(TAKEOVER_FACTS_MAX, facts, fact -> fact.takeover().isPresent());
+            case OfBackends _ ->
+                    newest(
+                            BACKEND_ERRORS_MAX,
+                            facts,
+                            fact ->
+                                    fact.code().equals(HistoryEntry.BRIDGE)
+                                            && fact.level() == NoticeLevel.ERROR);
             case Window(long from, long until) ->
                     facts.stream()
                             .filter(fact -> fact.stamp().millis() >= from)
                             .filter(fact -> fact.stamp().millis() < until)
                             .toList();
         };
+    }
+
+    private static List<HistoryEntry> newest(
+            int count, List<HistoryEntry> facts, Predicate<HistoryEntry> wanted) {
+        List<HistoryEntry> found = facts.stream().filter(wanted).toList();
+        return found.subList(Math.max(0, found.size() - count), found.size());
     }
 
     /// The question as sent to a peer.

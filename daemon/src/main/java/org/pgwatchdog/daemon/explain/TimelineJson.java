@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.status.Takeover;
 
@@ -66,15 +67,14 @@ final class TimelineJson {
                 node(witness.id(), witness.name())
                         .put("clockAheadUs", MICROSECONDS.convert(witness.ahead()))
                         .put("clockUnsureUs", MICROSECONDS.convert(witness.unsure()));
-        for (ClusterTakeover.View view : timeline.takeover().views()) {
-            if (view.node() == witness.id()) {
-                Takeover seen = view.takeover();
-                if (seen.from().isPresent()) {
-                    node.put("gaveUpUs", since(timeline, witness.corrected(seen.givenUpAt())));
-                }
-                node.put("knewUs", since(timeline, witness.corrected(seen.electedAt())))
-                        .put("reason", seen.reason());
+        Optional<ClusterTakeover.View> view = timeline.takeover().viewOf(witness.id());
+        if (view.isPresent()) {
+            Takeover seen = view.get().takeover();
+            if (seen.from().isPresent()) {
+                node.put("gaveUpUs", since(timeline, witness.corrected(seen.givenUpAt())));
             }
+            node.put("knewUs", since(timeline, witness.corrected(seen.electedAt())))
+                    .put("reason", seen.reason());
         }
         return node;
     }

@@ -111,10 +111,9 @@ final class TimelineText {
         line(row.formatted("", "the old", "the new", ""));
         for (PeerHistory peerHistory : histories.witnesses()) {
             Optional<Takeover> view =
-                    timeline.takeover().views().stream()
-                            .filter(one -> one.node() == peerHistory.id())
-                            .map(ClusterTakeover.View::takeover)
-                            .findFirst();
+                    timeline.takeover()
+                            .viewOf(peerHistory.id())
+                            .map(ClusterTakeover.View::takeover);
             line(
                     row.formatted(
                             peerHistory.label(),

@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.daemon.logging.RepeatLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,8 +80,7 @@ public final class HttpEndpoint implements AutoCloseable {
     private @Nullable Channel listener;
     private int connections;
     private final Set<Channel> silent = new LinkedHashSet<>();
-    private long crowdToldAt;
-    private boolean crowdTold;
+    private final RepeatLimit crowds = new RepeatLimit(1, CROWD_TOLD_EVERY);
 
     /// @param pages by path
     public HttpEndpoint(EventLoop loop, Map<String, HttpPage> pages) {
@@ -144,12 +144,9 @@ public final class HttpEndpoint implements AutoCloseable {
     }
 
     private void tellCrowd(Channel closed) {
-        long now = System.nanoTime();
-        if (crowdTold && now - crowdToldAt < CROWD_TOLD_EVERY.toNanos()) {
+        if (crowds.admit("crowd").isEmpty()) {
             return;
         }
-        crowdTold = true;
-        crowdToldAt = now;
         LOG.warn(
                 "more than {} HTTP connections at a time: those that ask for nothing are closed. local={} closed={}",
                 CONNECTIONS_MAX,

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.pgwatchdog.core.effect.NoticeLevel;
 
 /// The last events of this node, in memory. Thread-safe. Followers are called on the thread that adds an event, in the
@@ -92,11 +91,6 @@ public final class EventHistory {
     /// The kept events, oldest first.
     public synchronized List<HistoryEntry> entries() {
         return List.copyOf(entries);
-    }
-
-    /// The kept events that match `wanted`, oldest first.
-    public List<HistoryEntry> entries(Predicate<HistoryEntry> wanted) {
-        return entries().stream().filter(wanted).toList();
     }
 
     /// Calls `follower` for each new event until the returned action is run.

@@ -60,14 +60,6 @@ public record StatusDocument(
             IntFunction<OptionalLong> lagBytes,
             boolean havePrimary,
             ReplicationStatus replication) {
-        /// Without `manage_replication`.
-        public Backends(
-                List<PoolConfig.Backend> configured,
-                List<Integer> quarantined,
-                IntFunction<OptionalLong> lagBytes,
-                boolean havePrimary) {
-            this(configured, quarantined, lagBytes, havePrimary, ReplicationStatus.NONE);
-        }
 
         public Backends {
             configured = List.copyOf(configured);
