@@ -162,7 +162,8 @@ public final class MetricsText {
                 "peer_vip_reachable",
                 "1 if the peer says that it is served through the virtual IP.");
         for (NodeSnapshot node : remotes(status.cluster())) {
-            if (status.vip().reach().peers().get(node.id()) instanceof ReachReport.Peer report) {
+            ReachReport.Peer report = status.vip().reach().peers().get(node.id());
+            if (report != null) {
                 sample(labelsOf(node), bit(report.ok()));
             }
         }

@@ -88,7 +88,8 @@ final class StatusText {
                                     "node " + node.id() + ": " + text(problem),
                                     Tone.DOUBTFUL));
         }
-        if (status.legacy() instanceof Status.Legacy legacy) {
+        Status.Legacy legacy = status.legacy();
+        if (legacy != null) {
             line(
                     "protocol",
                     "3  "
@@ -166,7 +167,8 @@ final class StatusText {
     }
 
     private void reachable() {
-        if (vip.reachable() instanceof Status.Reach own) {
+        Status.Reach own = vip.reachable();
+        if (own != null) {
             if (own.ok()) {
                 more(
                         "reachable from here by "
@@ -182,9 +184,8 @@ final class StatusText {
             }
         }
         for (Node node : status.nodes()) {
-            if (!status.isLocal(node)
-                    && node.vipReachable() instanceof Status.Reach theirs
-                    && !theirs.ok()) {
+            Status.Reach theirs = node.vipReachable();
+            if (!status.isLocal(node) && theirs != null && !theirs.ok()) {
                 more("NOT reachable from node " + node.id() + since(theirs.since()), Tone.BAD);
             }
         }
@@ -207,7 +208,8 @@ final class StatusText {
 
     /// Shows the availability zone and the hosts outside the cluster, if they are monitored.
     private void surroundings() {
-        if (status.zone() instanceof Status.Zone one) {
+        Status.Zone one = status.zone();
+        if (one != null) {
             line(
                     "zone",
                     orDash(one.name())
@@ -217,7 +219,8 @@ final class StatusText {
                             + after(": ", one.error())
                             + after("; ", one.remedy()));
         }
-        if (status.outside() instanceof Status.Outside outside) {
+        Status.Outside outside = status.outside();
+        if (outside != null) {
             if (outside.reached()) {
                 line("outside", "reached");
             } else {
@@ -287,7 +290,8 @@ final class StatusText {
                     .cell(backend.host() + ":" + backend.port())
                     .cell(state, answers.isBad(backend) ? Tone.BAD : Tone.PLAIN)
                     .cell(backend.role());
-            if (backend.replication() instanceof Status.Replication known) {
+            Status.Replication known = backend.replication();
+            if (known != null) {
                 boolean works = known.streaming() || known.state().equals("primary");
                 table.cell(orDash(known.timeline()))
                         .cell(doing(known), works ? Tone.PLAIN : Tone.DOUBTFUL)

@@ -55,10 +55,8 @@ record DemoStage(PrintStream out, DemoCluster cluster) {
 
     /// Whether it is attached, and streams through the slot that pgwatchdog has made for it.
     static boolean isStandby(Status.Backend database) {
-        return database.isAttached()
-                && database.replication() instanceof Status.Replication known
-                && known.streaming()
-                && known.slot() != null;
+        Status.Replication known = database.replication();
+        return database.isAttached() && known != null && known.streaming() && known.slot() != null;
     }
 
     /// Waits until the node knows a primary, and returns its number.
