@@ -59,8 +59,7 @@ public final class Params {
     public Optional<Boolean> flag(String name) {
         Optional<String> text = text(name);
         if (text.isPresent() && !text.get().matches("(?i)true|false")) {
-            throw Refusal.bad(
-                    "InvalidParameterValue",
+            throw Refusal.invalidValue(
                     "Invalid value '"
                             + text.get()
                             + "' for "
@@ -74,8 +73,7 @@ public final class Params {
     public Optional<Integer> number(String name) {
         Optional<String> text = text(name);
         if (text.isPresent() && !text.get().matches("-?\\d{1,9}")) {
-            throw Refusal.bad(
-                    "InvalidParameterValue", "Invalid value '" + text.get() + "' for " + name);
+            throw Refusal.invalidValue("Invalid value '" + text.get() + "' for " + name);
         }
         return text.map(Integer::parseInt);
     }

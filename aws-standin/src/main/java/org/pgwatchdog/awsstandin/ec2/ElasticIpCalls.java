@@ -128,7 +128,7 @@ final class ElasticIpCalls {
                     all.put("association-id", List.of(link.associationId()));
                     all.put("network-interface-id", List.of(link.interfaceId()));
                     all.put("private-ip-address", List.of(link.privateIp()));
-                    all.put("instance-id", List.of(instanceBehind(world, link)));
+                    all.put("instance-id", List.of(world.instanceBehind(link.interfaceId())));
                 });
         return all;
     }
@@ -140,7 +140,7 @@ final class ElasticIpCalls {
         one.link()
                 .ifPresent(link -> {
                     xml.leaf("associationId", link.associationId());
-                    String instance = instanceBehind(world, link);
+                    String instance = world.instanceBehind(link.interfaceId());
                     if (!instance.isEmpty()) {
                         xml.leaf("instanceId", instance);
                     }
@@ -151,10 +151,5 @@ final class ElasticIpCalls {
         xml.leaf("publicIpv4Pool", "amazon")
                 .leaf("networkBorderGroup", world.region())
                 .tags(one.tags());
-    }
-
-    private static String instanceBehind(World world, ElasticIp.Link link) {
-        NetworkInterface eni = world.interfaces().get(link.interfaceId());
-        return eni == null ? "" : eni.instanceId();
     }
 }

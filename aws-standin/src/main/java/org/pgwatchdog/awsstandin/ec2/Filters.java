@@ -28,7 +28,7 @@ record Filters(List<Filter> all) {
         for (int i = 1; params.text("Filter." + i + ".Name").isPresent(); i++) {
             String name = params.text("Filter." + i + ".Name").orElse("");
             if (!known.contains(name) && !name.startsWith("tag:") && !name.equals("tag-key")) {
-                throw Refusal.bad("InvalidParameterValue", "The filter '" + name + "' is invalid");
+                throw Refusal.invalidValue("The filter '" + name + "' is invalid");
             }
             List<Pattern> values =
                     params.list("Filter." + i + ".Value").stream().map(Filters::pattern).toList();

@@ -184,7 +184,7 @@ final class InstanceCalls {
                 .leaf("launchTime", "2026-01-01T00:00:00.000Z");
         for (NetworkInterface eni : enis.stream().limit(1).toList()) {
             Subnet subnet = Lookup.subnet(world, eni.subnetId());
-            xml.leaf("privateDnsName", InterfaceCalls.dnsName(world, eni.primaryAddress()))
+            xml.leaf("privateDnsName", world.dnsName(eni.primaryAddress()))
                     .leaf("privateIpAddress", eni.primaryAddress())
                     .leaf("subnetId", subnet.id())
                     .leaf("vpcId", subnet.vpcId())
@@ -229,7 +229,7 @@ final class InstanceCalls {
     private static Optional<String> publicIp(World world, Instance one) {
         return world.interfacesOf(one.id()).stream()
                 .limit(1)
-                .flatMap(eni -> InterfaceCalls.eip(world, eni, eni.primaryAddress()).stream())
+                .flatMap(eni -> world.elasticIpAt(eni.id(), eni.primaryAddress()).stream())
                 .map(ElasticIp::publicIp)
                 .findFirst();
     }

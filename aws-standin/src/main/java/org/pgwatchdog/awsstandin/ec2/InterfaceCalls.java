@@ -85,8 +85,7 @@ final class InterfaceCalls {
                             xml.leaf("networkInterfaceId", eni.id())
                                     .element("description", value -> value.leaf("value", ""));
             default ->
-                    throw Refusal.bad(
-                            "InvalidParameterValue",
+                    throw Refusal.invalidValue(
                             "Value (" + attribute + ") for parameter attribute is invalid.");
         };
     }
@@ -163,7 +162,9 @@ final class InterfaceCalls {
     private static Map<String, List<String>> attributes(World world, NetworkInterface eni) {
         Subnet subnet = Lookup.subnet(world, eni.subnetId());
         List<ElasticIp> linked =
-                eni.addresses().stream().flatMap(one -> eip(world, eni, one).stream()).toList();
+                eni.addresses().stream()
+                        .flatMap(one -> world.elasticIpAt(eni.id(), one).stream())
+                        .toList();
         Map<String, List<String>> all = new TreeMap<>();
         all.put("network-interface-id", List.of(eni.id()));
         all.put("vpc-id", List.of(subnet.vpcId()));
@@ -207,7 +208,7 @@ final class InterfaceCalls {
                 .leaf("status", status(eni))
                 .leaf("macAddress", eni.mac())
                 .leaf("privateIpAddress", eni.primaryAddress())
-                .leaf("privateDnsName", dnsName(world, eni.primaryAddress()))
+                .leaf("privateDnsName", world.dnsName(eni.primaryAddress()))
                 .leaf("sourceDestCheck", eni.sourceDestCheck())
                 .leaf("interfaceType", "interface")
                 .items("groupSet", List.of(), (_, _) -> {});
@@ -220,7 +221,7 @@ final class InterfaceCalls {
                         eni.addresses(),
                         (item, address) -> {
                             item.leaf("privateIpAddress", address)
-                                    .leaf("privateDnsName", dnsName(world, address))
+                                    .leaf("privateDnsName", world.dnsName(address))
                                     .leaf("primary", address.equals(eni.primaryAddress()));
                             association(item, world, eni, address);
                         });
@@ -238,30 +239,16 @@ final class InterfaceCalls {
     }
 
     private static void association(Xml xml, World world, NetworkInterface eni, String address) {
-        eip(world, eni, address)
-                .ifPresent(eip ->
-                        xml.element(
-                                "association",
-                                inner ->
-                                        inner.leaf("allocationId", eip.allocationId())
-                                                .leaf(
-                                                        "associationId",
-                                                        eip.link()
-                                                                .map(ElasticIp.Link::associationId)
-                                                                .orElse(""))
-                                                .leaf("ipOwnerId", world.account())
-                                                .leaf("publicIp", eip.publicIp())
-                                                .leaf("publicDnsName", "")));
+        world.elasticIpAt(eni.id(), address)
+                .ifPresent(eip -> xml.element("association", inner -> write(inner, world, eip)));
     }
 
-    static Optional<ElasticIp> eip(World world, NetworkInterface eni, String address) {
-        return world.addresses().values().stream()
-                .filter(one -> one.pointsAt(eni.id(), address))
-                .findFirst();
-    }
-
-    static String dnsName(World world, String address) {
-        return "ip-" + address.replace('.', '-') + "." + world.region() + ".compute.internal";
+    private static void write(Xml xml, World world, ElasticIp eip) {
+        xml.leaf("allocationId", eip.allocationId())
+                .leaf("associationId", eip.associationId())
+                .leaf("ipOwnerId", world.account())
+                .leaf("publicIp", eip.publicIp())
+                .leaf("publicDnsName", "");
     }
 
     private static String status(NetworkInterface eni) {

@@ -56,8 +56,7 @@ record Page<T>(List<T> items, String nextToken) {
     }
 
     private static Refusal outside(int size, String expected) {
-        return Refusal.bad(
-                "InvalidParameterValue",
+        return Refusal.invalidValue(
                 "Value ( "
                         + size
                         + " ) for parameter maxResults is invalid. Expecting a value "

@@ -86,8 +86,7 @@ final class PlaceCalls {
             case "enableDnsSupport" -> xml -> write(xml, vpc, attribute, vpc.dnsSupport());
             case "enableDnsHostnames" -> xml -> write(xml, vpc, attribute, vpc.dnsHostnames());
             default ->
-                    throw Refusal.bad(
-                            "InvalidParameterValue",
+                    throw Refusal.invalidValue(
                             "Value (" + attribute + ") for parameter attribute is invalid.");
         };
     }
@@ -121,7 +120,7 @@ final class PlaceCalls {
                                     .leaf("state", "available")
                                     .leaf("cidrBlock", one.cidr().toString())
                                     .leaf("availabilityZone", one.zone())
-                                    .leaf("availabilityZoneId", zoneId(world, one))
+                                    .leaf("availabilityZoneId", world.zoneIdOf(one))
                                     .leaf("ownerId", world.account())
                                     .tags(one.tags()));
             page.write(xml);
@@ -135,11 +134,6 @@ final class PlaceCalls {
                 "availability-zone", List.of(subnet.zone()),
                 "cidr-block", List.of(subnet.cidr().toString()),
                 "state", List.of("available"));
-    }
-
-    private static String zoneId(World world, Subnet subnet) {
-        AvailabilityZone zone = world.availabilityZones().get(subnet.zone());
-        return zone == null ? "" : zone.id();
     }
 
     private static Consumer<Xml> availabilityZones(Ec2Call call) {
@@ -200,7 +194,7 @@ final class PlaceCalls {
 
     private static void checkZone(boolean known, String name) {
         if (!known) {
-            throw Refusal.bad("InvalidParameterValue", "Invalid availability zone: [" + name + "]");
+            throw Refusal.invalidValue("Invalid availability zone: [" + name + "]");
         }
     }
 

@@ -11,7 +11,6 @@ import org.pgwatchdog.awsstandin.api.Params;
 import org.pgwatchdog.awsstandin.api.Xml;
 import org.pgwatchdog.awsstandin.world.Cidr;
 import org.pgwatchdog.awsstandin.world.Lookup;
-import org.pgwatchdog.awsstandin.world.NetworkInterface;
 import org.pgwatchdog.awsstandin.world.Refusal;
 import org.pgwatchdog.awsstandin.world.Route;
 import org.pgwatchdog.awsstandin.world.RouteRules;
@@ -116,8 +115,7 @@ final class RouteTableCalls {
         String text = params.require("DestinationCidrBlock");
         return Cidr.parse(text)
                 .orElseThrow(() ->
-                        Refusal.bad(
-                                "InvalidParameterValue",
+                        Refusal.invalidValue(
                                 "Value ("
                                         + text
                                         + ") for parameter destinationCidrBlock is invalid."
@@ -161,7 +159,7 @@ final class RouteTableCalls {
             switch (route.target()) {
                 case Route.Local _ -> add(all, "route.gateway-id", "local");
                 case Route.ToInterface to ->
-                        add(all, "route.instance-id", instanceBehind(world, to));
+                        add(all, "route.instance-id", world.instanceBehind(to.interfaceId()));
                 case Route.ToGateway to ->
                         add(
                                 all,
@@ -206,7 +204,7 @@ final class RouteTableCalls {
             case Route.Local _ -> xml.leaf("gatewayId", "local");
             case Route.ToGateway to -> xml.leaf(to.field(), to.id());
             case Route.ToInterface to -> {
-                String instance = instanceBehind(world, to);
+                String instance = world.instanceBehind(to.interfaceId());
                 // Across accounts the instance is not shown.
                 if (!instance.isEmpty() && table.owner().equals(world.account())) {
                     xml.leaf("instanceId", instance).leaf("instanceOwnerId", world.account());
@@ -228,10 +226,5 @@ final class RouteTableCalls {
 
     private static String state(World world, Route route) {
         return RouteRules.isActive(world, route) ? "active" : "blackhole";
-    }
-
-    private static String instanceBehind(World world, Route.ToInterface to) {
-        NetworkInterface eni = world.interfaces().get(to.interfaceId());
-        return eni == null ? "" : eni.instanceId();
     }
 }

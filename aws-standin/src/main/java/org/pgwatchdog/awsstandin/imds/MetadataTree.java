@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.pgwatchdog.awsstandin.world.AvailabilityZone;
 import org.pgwatchdog.awsstandin.world.Cidr;
 import org.pgwatchdog.awsstandin.world.ElasticIp;
 import org.pgwatchdog.awsstandin.world.Instance;
@@ -63,19 +62,11 @@ final class MetadataTree {
         Subnet subnet = Lookup.subnet(world, eni.subnetId());
         leaves.put(META + "mac", eni.mac());
         leaves.put(META + "local-ipv4", eni.primaryAddress());
-        leaves.put(
-                META + "local-hostname",
-                "ip-"
-                        + eni.primaryAddress().replace('.', '-')
-                        + "."
-                        + world.region()
-                        + ".compute.internal");
-        links(world, eni).stream()
-                .filter(one -> one.pointsAt(eni.id(), eni.primaryAddress()))
-                .forEach(one -> leaves.put(META + "public-ipv4", one.publicIp()));
+        leaves.put(META + "local-hostname", world.dnsName(eni.primaryAddress()));
+        world.elasticIpAt(eni.id(), eni.primaryAddress())
+                .ifPresent(one -> leaves.put(META + "public-ipv4", one.publicIp()));
         leaves.put(META + "placement/availability-zone", subnet.zone());
-        AvailabilityZone zone = world.availabilityZones().get(subnet.zone());
-        leaves.put(META + "placement/availability-zone-id", zone == null ? "" : zone.id());
+        leaves.put(META + "placement/availability-zone-id", world.zoneIdOf(subnet));
         leaves.put("dynamic/instance-identity/document", document(world, instance, eni, subnet));
     }
 
@@ -98,7 +89,7 @@ final class MetadataTree {
                 at + "vpc-ipv4-cidr-blocks",
                 String.join("\n", vpc.cidrs().stream().map(Cidr::toString).toList()));
         List<String> publicIps = new ArrayList<>();
-        for (ElasticIp one : links(world, eni)) {
+        for (ElasticIp one : world.elasticIpsOf(eni.id())) {
             publicIps.add(one.publicIp());
             leaves.put(
                     at + "ipv4-associations/" + one.publicIp(),
@@ -107,13 +98,6 @@ final class MetadataTree {
         if (!publicIps.isEmpty()) {
             leaves.put(at + "public-ipv4s", String.join("\n", publicIps));
         }
-    }
-
-    private static List<ElasticIp> links(World world, NetworkInterface eni) {
-        return world.addresses().values().stream()
-                .filter(one ->
-                        one.link().filter(link -> link.interfaceId().equals(eni.id())).isPresent())
-                .toList();
     }
 
     private static String document(

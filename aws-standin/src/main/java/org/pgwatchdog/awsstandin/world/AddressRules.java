@@ -24,24 +24,22 @@ public final class AddressRules {
             boolean allowReassociation) {
         String target = privateIp.orElse(eni.primaryAddress());
         if (!eni.holds(target)) {
-            throw Refusal.bad(
-                    "InvalidParameterValue",
+            throw Refusal.invalidValue(
                     "The address "
                             + target
                             + " does not belong to the network interface "
                             + eni.id());
         }
-        Optional<ElasticIp.Link> link = address.link();
-        if (link.isPresent() && address.pointsAt(eni.id(), target)) {
-            return link.get().associationId();
+        if (address.pointsAt(eni.id(), target)) {
+            return address.associationId();
         }
-        if (link.isPresent() && !allowReassociation) {
+        if (address.link().isPresent() && !allowReassociation) {
             throw Refusal.bad(
                     "Resource.AlreadyAssociated",
                     "resource "
                             + address.allocationId()
                             + " is already associated with associate-id "
-                            + link.get().associationId());
+                            + address.associationId());
         }
         release(world, eni.id(), target);
         String id = world.newId("eipassoc-");
@@ -56,7 +54,7 @@ public final class AddressRules {
     public static void disassociate(World world, String associationId) {
         ElasticIp address =
                 world.addresses().values().stream()
-                        .filter(one -> associationId.equals(associationOf(one)))
+                        .filter(one -> associationId.equals(one.associationId()))
                         .findFirst()
                         .orElseThrow(() ->
                                 Refusal.bad(
@@ -85,8 +83,7 @@ public final class AddressRules {
             }
         }
         if (!refused.isEmpty()) {
-            throw Refusal.bad(
-                    "InvalidParameterValue",
+            throw Refusal.invalidValue(
                     "[" + String.join(", ", refused) + "] assigned, but move is not allowed.");
         }
         NetworkInterface grown = eni;
@@ -109,8 +106,7 @@ public final class AddressRules {
         NetworkInterface eni = Lookup.networkInterface(world, interfaceId);
         for (String address : addresses) {
             if (!eni.holds(address) || eni.primaryAddress().equals(address)) {
-                throw Refusal.bad(
-                        "InvalidParameterValue",
+                throw Refusal.invalidValue(
                         "Some of ["
                                 + String.join(", ", addresses)
                                 + "] are not assigned to interface "
@@ -127,36 +123,21 @@ public final class AddressRules {
     }
 
     private static void move(World world, String vpcId, String address, NetworkInterface to) {
-        world.interfaceWith(vpcId, address)
-                .filter(holder -> !holder.id().equals(to.id()))
-                .ifPresent(holder -> {
-                    world.interfaces().put(holder.id(), holder.without(address));
-                    linkedTo(world, holder.id(), address)
-                            .ifPresent(eip ->
-                                    world.addresses()
-                                            .put(
-                                                    eip.allocationId(),
-                                                    eip.linked(
-                                                            new ElasticIp.Link(
-                                                                    associationOf(eip),
-                                                                    to.id(),
-                                                                    address))));
+        NetworkInterface holder = world.interfaceWith(vpcId, address).orElse(to);
+        if (holder.id().equals(to.id())) {
+            return;
+        }
+        world.interfaces().put(holder.id(), holder.without(address));
+        world.elasticIpAt(holder.id(), address)
+                .ifPresent(eip -> {
+                    var link = new ElasticIp.Link(eip.associationId(), to.id(), address);
+                    world.addresses().put(eip.allocationId(), eip.linked(link));
                 });
     }
 
     private static void release(World world, String interfaceId, String address) {
-        linkedTo(world, interfaceId, address)
+        world.elasticIpAt(interfaceId, address)
                 .ifPresent(eip -> world.addresses().put(eip.allocationId(), eip.free()));
-    }
-
-    private static Optional<ElasticIp> linkedTo(World world, String interfaceId, String address) {
-        return world.addresses().values().stream()
-                .filter(one -> one.pointsAt(interfaceId, address))
-                .findFirst();
-    }
-
-    private static String associationOf(ElasticIp address) {
-        return address.link().map(ElasticIp.Link::associationId).orElse("");
     }
 
     /// The first four addresses and the last one of a subnet belong to AWS.
@@ -164,19 +145,16 @@ public final class AddressRules {
         int bits =
                 Ipv4.parse(address)
                         .orElseThrow(() ->
-                                Refusal.bad(
-                                        "InvalidParameterValue",
+                                Refusal.invalidValue(
                                         "invalid value for parameter address: " + address));
         if (!subnet.cidr().contains(bits)) {
-            throw Refusal.bad(
-                    "InvalidParameterValue",
+            throw Refusal.invalidValue(
                     "Address " + address + " does not fall within the subnet's address range");
         }
         int offset = bits - subnet.cidr().network();
         int last = (int) ((1L << (32 - subnet.cidr().prefixLength())) - 1);
         if (offset < 4 || offset == last) {
-            throw Refusal.bad(
-                    "InvalidParameterValue",
+            throw Refusal.invalidValue(
                     "Address " + address + " is in subnet's reserved address range");
         }
     }

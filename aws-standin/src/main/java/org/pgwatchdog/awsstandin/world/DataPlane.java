@@ -67,8 +67,7 @@ public final class DataPlane {
     }
 
     private static Path alive(World world, NetworkInterface eni) {
-        Instance instance = world.instances().get(eni.instanceId());
-        if (instance == null || !instance.isRunning()) {
+        if (!world.isAlive(eni.id())) {
             return new Dropped("blackhole: no running instance behind " + eni.id());
         }
         return new Delivered(eni.id());

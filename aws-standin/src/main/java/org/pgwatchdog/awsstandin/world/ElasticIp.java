@@ -22,6 +22,11 @@ public record ElasticIp(
         return new ElasticIp(allocationId, publicIp, Optional.empty(), tags);
     }
 
+    /// The id of its association; empty if it is free.
+    public String associationId() {
+        return link.map(Link::associationId).orElse("");
+    }
+
     public boolean pointsAt(String interfaceId, String privateIp) {
         return link.filter(one ->
                         one.interfaceId().equals(interfaceId) && one.privateIp().equals(privateIp))

@@ -21,12 +21,8 @@ public final class InstanceRules {
         if (state == InstanceState.TERMINATED) {
             for (NetworkInterface eni : world.interfacesOf(instanceId)) {
                 world.interfaces().remove(eni.id());
-                for (ElasticIp address : List.copyOf(world.addresses().values())) {
-                    if (address.link()
-                            .filter(link -> link.interfaceId().equals(eni.id()))
-                            .isPresent()) {
-                        world.addresses().put(address.allocationId(), address.free());
-                    }
+                for (ElasticIp address : world.elasticIpsOf(eni.id())) {
+                    world.addresses().put(address.allocationId(), address.free());
                 }
             }
         }

@@ -1,6 +1,6 @@
 package org.pgwatchdog.awsstandin.world;
 
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Finds objects by id, or refuses with EC2's code and text for that kind of object.
 public final class Lookup {
@@ -9,73 +9,52 @@ public final class Lookup {
     /// The table, if that account may see it.
     public static RouteTable table(World world, String id, String account) {
         RouteTable table = world.routeTables().get(id);
-        if (table == null || !table.owner().equals(account)) {
-            checkForm(id, "rtb", "InvalidRouteTableId.Malformed");
-            throw missing("InvalidRouteTableID", "routeTable", id);
-        }
-        return table;
+        return Kind.TABLE.known(table != null && table.owner().equals(account) ? table : null, id);
     }
 
     public static NetworkInterface networkInterface(World world, String id) {
-        return known(
-                world.interfaces(),
-                id,
-                new Kind(
-                        "eni",
-                        "InvalidNetworkInterfaceID",
-                        "InvalidNetworkInterfaceId.Malformed",
-                        "networkInterface"));
+        return Kind.INTERFACE.known(world.interfaces().get(id), id);
     }
 
     public static Instance instance(World world, String id) {
-        return known(
-                world.instances(),
-                id,
-                new Kind("i", "InvalidInstanceID", "InvalidInstanceID.Malformed", "instance"));
+        return Kind.INSTANCE.known(world.instances().get(id), id);
     }
 
     public static Subnet subnet(World world, String id) {
-        return known(
-                world.subnets(),
-                id,
-                new Kind("subnet", "InvalidSubnetID", "InvalidSubnetID.Malformed", "subnet"));
+        return Kind.SUBNET.known(world.subnets().get(id), id);
     }
 
     public static Vpc vpc(World world, String id) {
-        return known(
-                world.vpcs(), id, new Kind("vpc", "InvalidVpcID", "InvalidVpcID.Malformed", "vpc"));
+        return Kind.VPC.known(world.vpcs().get(id), id);
     }
 
     public static ElasticIp allocation(World world, String id) {
-        return known(
-                world.addresses(),
-                id,
-                new Kind(
-                        "eipalloc",
-                        "InvalidAllocationID",
-                        "InvalidAllocationID.Malformed",
-                        "allocation"));
+        return Kind.ALLOCATION.known(world.addresses().get(id), id);
     }
 
-    private record Kind(String prefix, String code, String malformed, String word) {}
+    /// How EC2 calls a kind of object: in its ids, in texts, and in the code for a malformed id.
+    private record Kind(String prefix, String word, String malformed) {
+        static final Kind TABLE = new Kind("rtb", "routeTable", "InvalidRouteTableId");
+        static final Kind INTERFACE =
+                new Kind("eni", "networkInterface", "InvalidNetworkInterfaceId");
+        static final Kind INSTANCE = new Kind("i", "instance", "InvalidInstanceID");
+        static final Kind SUBNET = new Kind("subnet", "subnet", "InvalidSubnetID");
+        static final Kind VPC = new Kind("vpc", "vpc", "InvalidVpcID");
+        static final Kind ALLOCATION = new Kind("eipalloc", "allocation", "InvalidAllocationID");
 
-    private static <T> T known(Map<String, T> all, String id, Kind kind) {
-        T found = all.get(id);
-        if (found == null) {
-            checkForm(id, kind.prefix(), kind.malformed());
-            throw missing(kind.code(), kind.word(), id);
-        }
-        return found;
-    }
-
-    private static Refusal missing(String code, String word, String id) {
-        return Refusal.bad(code + ".NotFound", "The " + word + " ID '" + id + "' does not exist");
-    }
-
-    private static void checkForm(String id, String prefix, String code) {
-        if (!id.matches(prefix + "-([0-9a-f]{8}|[0-9a-f]{17})")) {
+        <T> T known(@Nullable T found, String id) {
+            if (found != null) {
+                return found;
+            }
+            if (!id.matches(prefix + "-([0-9a-f]{8}|[0-9a-f]{17})")) {
+                throw Refusal.bad(
+                        malformed + ".Malformed",
+                        "Invalid id: \"" + id + "\" (expecting \"" + prefix + "-...\")");
+            }
+            // Here EC2 writes "ID" for all kinds.
             throw Refusal.bad(
-                    code, "Invalid id: \"" + id + "\" (expecting \"" + prefix + "-...\")");
+                    malformed.replace("Id", "ID") + ".NotFound",
+                    "The " + word + " ID '" + id + "' does not exist");
         }
     }
 }

@@ -19,6 +19,11 @@ public final class Refusal extends RuntimeException {
         return new Refusal(400, code, message);
     }
 
+    /// EC2's refusal of a value that is wrong or does not fit the world.
+    public static Refusal invalidValue(String message) {
+        return bad("InvalidParameterValue", message);
+    }
+
     /// HTTP status.
     public int status() {
         return status;

@@ -34,17 +34,12 @@ public final class RouteRules {
         Route present =
                 table.route(destination)
                         .orElseThrow(() ->
-                                Refusal.bad(
-                                        "InvalidParameterValue",
+                                Refusal.invalidValue(
                                         "There is no route defined for '"
                                                 + destination
                                                 + "' in the route table. Use CreateRoute"
                                                 + " instead."));
-        if (present.target() instanceof Route.Local) {
-            throw Refusal.bad(
-                    "InvalidParameterValue",
-                    "cannot replace local route " + destination + " in route table " + table.id());
-        }
+        checkNotLocal(table, present, "replace");
         put(world, table, destination, to);
     }
 
@@ -59,11 +54,7 @@ public final class RouteRules {
                                                 + destination
                                                 + " in route table "
                                                 + table.id()));
-        if (present.target() instanceof Route.Local) {
-            throw Refusal.bad(
-                    "InvalidParameterValue",
-                    "cannot remove local route " + destination + " in route table " + table.id());
-        }
+        checkNotLocal(table, present, "remove");
         world.routeTables().put(table.id(), table.without(destination));
     }
 
@@ -77,11 +68,7 @@ public final class RouteRules {
     public static boolean isActive(World world, Route route) {
         return switch (route.target()) {
             case Route.Local _, Route.ToGateway _ -> true;
-            case Route.ToInterface to -> {
-                NetworkInterface eni = world.interfaces().get(to.interfaceId());
-                Instance instance = eni == null ? null : world.instances().get(eni.instanceId());
-                yield instance != null && instance.isRunning();
-            }
+            case Route.ToInterface to -> world.isAlive(to.interfaceId());
         };
     }
 
@@ -90,14 +77,25 @@ public final class RouteRules {
                 .put(table.id(), table.with(new Route(destination, to, Route.Origin.CREATE_ROUTE)));
     }
 
+    private static void checkNotLocal(RouteTable table, Route route, String verb) {
+        if (route.target() instanceof Route.Local) {
+            throw Refusal.invalidValue(
+                    "cannot "
+                            + verb
+                            + " local route "
+                            + route.destination()
+                            + " in route table "
+                            + table.id());
+        }
+    }
+
     private static void checkFits(World world, RouteTable table, Route.Target to) {
         if (to instanceof Route.ToInterface target) {
             NetworkInterface eni = Lookup.networkInterface(world, target.interfaceId());
             boolean sameNetwork =
                     world.vpcOf(eni).filter(vpc -> vpc.id().equals(table.vpcId())).isPresent();
             if (!sameNetwork) {
-                throw Refusal.bad(
-                        "InvalidParameterValue",
+                throw Refusal.invalidValue(
                         "route table "
                                 + table.id()
                                 + " and interface "
@@ -119,8 +117,7 @@ public final class RouteRules {
                         .filter(subnet -> subnet.vpcId().equals(table.vpcId()))
                         .anyMatch(subnet -> subnet.cidr().equals(destination));
         if (inside && !(wholeSubnet && to instanceof Route.ToInterface)) {
-            throw Refusal.bad(
-                    "InvalidParameterValue",
+            throw Refusal.invalidValue(
                     "The destination CIDR block "
                             + destination
                             + " is equal to or more specific than one of this VPC's CIDR blocks."

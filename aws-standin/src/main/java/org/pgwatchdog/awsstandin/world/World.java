@@ -127,6 +127,46 @@ public final class World {
                 .toList();
     }
 
+    /// The instance that an interface is attached to; empty if it is detached or gone.
+    public String instanceBehind(String interfaceId) {
+        NetworkInterface eni = interfaces.get(interfaceId);
+        return eni == null ? "" : eni.instanceId();
+    }
+
+    /// Whether the interface is attached to an instance that runs.
+    boolean isAlive(String interfaceId) {
+        Instance instance = instances.get(instanceBehind(interfaceId));
+        return instance != null && instance.isRunning();
+    }
+
+    /// The elastic addresses that point at an interface.
+    public List<ElasticIp> elasticIpsOf(String interfaceId) {
+        return addresses.values().stream()
+                .filter(one ->
+                        one.link()
+                                .filter(link -> link.interfaceId().equals(interfaceId))
+                                .isPresent())
+                .toList();
+    }
+
+    /// The elastic address that points at one private address of an interface.
+    public Optional<ElasticIp> elasticIpAt(String interfaceId, String address) {
+        return addresses.values().stream()
+                .filter(one -> one.pointsAt(interfaceId, address))
+                .findFirst();
+    }
+
+    /// The name of a private address.
+    public String dnsName(String address) {
+        return "ip-" + address.replace('.', '-') + "." + region + ".compute.internal";
+    }
+
+    /// The id of a subnet's availability zone; empty if that is unknown.
+    public String zoneIdOf(Subnet subnet) {
+        AvailabilityZone zone = availabilityZones.get(subnet.zone());
+        return zone == null ? "" : zone.id();
+    }
+
     /// The route table that the subnet uses: its own, else the main one of its VPC.
     public Optional<RouteTable> tableOf(Subnet subnet) {
         Optional<RouteTable> own =
