@@ -1,7 +1,11 @@
 package org.pgwatchdog.awsstandin.ec2;
 
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.pgwatchdog.awsstandin.api.Call;
 import org.pgwatchdog.awsstandin.api.Params;
 import org.pgwatchdog.awsstandin.api.Xml;
@@ -37,6 +41,43 @@ record Ec2Call(Call call, WorldStore store, Denials denials, Timings timings) {
 
     <T> T write(Function<World, T> rules) {
         return store.write(call.now(), rules);
+    }
+
+    /// Selects the objects that a list parameter names; all if it names none.
+    ///
+    /// @param lookup refuses a name that no object has
+    <T> Predicate<T> named(String parameter, Function<T, String> nameOf, Consumer<String> lookup) {
+        List<String> names = params().list(parameter);
+        names.forEach(lookup);
+        return thing -> names.isEmpty() || names.contains(nameOf.apply(thing));
+    }
+
+    /// What a Describe finds among these objects, if its filters are known and it is permitted.
+    <T> List<T> find(Stream<T> things, Filters<T> filters) {
+        Predicate<T> matches = filters.read(params());
+        permit();
+        return things.filter(matches).toList();
+    }
+
+    /// The one attribute that the Modify…Attribute actions can set here.
+    boolean sourceDestCheck() {
+        return params().flag("SourceDestCheck.Value")
+                .orElseThrow(() ->
+                        Refusal.bad("InvalidParameterCombination", "No attributes specified."));
+    }
+
+    /// The answer of a Describe…Attribute action.
+    ///
+    /// @param values all attributes of the object
+    Consumer<Xml> attribute(String idName, String id, Map<String, Object> values) {
+        String name = params().require("Attribute");
+        permit();
+        Object value = values.get(name);
+        if (value == null) {
+            throw Refusal.invalidValue("Value (" + name + ") for parameter attribute is invalid.");
+        }
+        return xml ->
+                xml.leaf(idName, id).element(name, inner -> inner.leaf("value", value.toString()));
     }
 
     /// Checks the permission for an action whose permissions name no resource.

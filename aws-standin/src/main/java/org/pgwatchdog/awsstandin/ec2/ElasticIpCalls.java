@@ -3,9 +3,9 @@ package org.pgwatchdog.awsstandin.ec2;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.pgwatchdog.awsstandin.api.Params;
 import org.pgwatchdog.awsstandin.api.Xml;
 import org.pgwatchdog.awsstandin.world.AddressRules;
@@ -24,33 +24,23 @@ final class ElasticIpCalls {
                     "AssociateAddress", ElasticIpCalls::associate,
                     "DisassociateAddress", ElasticIpCalls::disassociate);
 
-    private static final Set<String> FILTERS =
-            Set.of(
-                    "allocation-id",
-                    "association-id",
-                    "instance-id",
-                    "network-interface-id",
-                    "private-ip-address",
-                    "public-ip",
-                    "network-border-group",
-                    "domain");
-
     private ElasticIpCalls() {}
 
     private static Consumer<Xml> describe(Ec2Call call) {
         World world = call.seen();
-        List<String> ids = call.params().list("AllocationId");
-        ids.forEach(id -> Lookup.allocation(world, id));
-        List<String> publicIps = call.params().list("PublicIp");
-        publicIps.forEach(one -> byPublicIp(world, one));
-        Filters filters = Filters.of(call.params(), FILTERS);
-        call.permit();
-        List<ElasticIp> found =
+        Stream<ElasticIp> named =
                 world.addresses().values().stream()
-                        .filter(one -> ids.isEmpty() || ids.contains(one.allocationId()))
-                        .filter(one -> publicIps.isEmpty() || publicIps.contains(one.publicIp()))
-                        .filter(filters.on(one -> attributes(world, one), ElasticIp::tags))
-                        .toList();
+                        .filter(
+                                call.named(
+                                        "AllocationId",
+                                        ElasticIp::allocationId,
+                                        id -> Lookup.allocation(world, id)))
+                        .filter(
+                                call.named(
+                                        "PublicIp",
+                                        ElasticIp::publicIp,
+                                        ip -> byPublicIp(world, ip)));
+        List<ElasticIp> found = call.find(named, filters(world));
         return xml -> xml.items("addressesSet", found, (item, one) -> write(item, world, one));
     }
 
@@ -77,19 +67,16 @@ final class ElasticIpCalls {
     }
 
     private static Consumer<Xml> disassociate(Ec2Call call) {
+        Params params = call.params();
         return call.write(world -> {
             String id =
-                    call.params()
-                            .text("AssociationId")
+                    params.text("AssociationId")
                             .or(() ->
-                                    call.params()
-                                            .text("PublicIp")
-                                            .flatMap(one ->
-                                                    byPublicIp(world, one)
-                                                            .link()
-                                                            .map(ElasticIp.Link::associationId)))
-                            .orElseGet(() -> call.params().require("AssociationId"));
-            call.permit("*");
+                                    params.text("PublicIp")
+                                            .map(ip -> byPublicIp(world, ip).associationId()))
+                            .filter(association -> !association.isEmpty())
+                            .orElseGet(() -> params.require("AssociationId"));
+            call.permit();
             AddressRules.disassociate(world, id);
             return Ec2Call.DONE;
         });
@@ -117,20 +104,21 @@ final class ElasticIpCalls {
                                 "Address '" + publicIp + "' not found."));
     }
 
-    private static Map<String, List<String>> attributes(World world, ElasticIp one) {
-        Map<String, List<String>> all = new TreeMap<>();
-        all.put("allocation-id", List.of(one.allocationId()));
-        all.put("public-ip", List.of(one.publicIp()));
-        all.put("domain", List.of("vpc"));
-        all.put("network-border-group", List.of(world.region()));
-        one.link()
-                .ifPresent(link -> {
-                    all.put("association-id", List.of(link.associationId()));
-                    all.put("network-interface-id", List.of(link.interfaceId()));
-                    all.put("private-ip-address", List.of(link.privateIp()));
-                    all.put("instance-id", List.of(world.instanceBehind(link.interfaceId())));
-                });
-        return all;
+    private static Filters<ElasticIp> filters(World world) {
+        return new Filters<>(ElasticIp::tags)
+                .one("allocation-id", ElasticIp::allocationId)
+                .one("public-ip", ElasticIp::publicIp)
+                .one("domain", _ -> "vpc")
+                .one("network-border-group", _ -> world.region())
+                .any("association-id", ofLink(ElasticIp.Link::associationId))
+                .any("network-interface-id", ofLink(ElasticIp.Link::interfaceId))
+                .any("private-ip-address", ofLink(ElasticIp.Link::privateIp))
+                .any("instance-id", ofLink(link -> world.instanceBehind(link.interfaceId())));
+    }
+
+    private static Function<ElasticIp, Stream<String>> ofLink(
+            Function<ElasticIp.Link, String> value) {
+        return one -> one.link().stream().map(value);
     }
 
     private static void write(Xml xml, World world, ElasticIp one) {

@@ -1,66 +1,61 @@
 package org.pgwatchdog.awsstandin.ec2;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.pgwatchdog.awsstandin.api.Params;
 import org.pgwatchdog.awsstandin.world.Refusal;
 
-/// The filters of a Describe call. Each filter must match one of its values; `*` and `?` are wildcards.
-record Filters(List<Filter> all) {
-    record Filter(String name, List<Pattern> values) {
-        boolean fits(List<String> actual) {
-            return actual.stream()
-                    .anyMatch(
-                            one -> values.stream().anyMatch(value -> value.matcher(one).matches()));
-        }
+/// The filters that a Describe call knows, each with the values that an object has for it. Each filter of a call must
+/// match with one of its values; `*` and `?` are wildcards.
+final class Filters<T> {
+    private final Function<T, Map<String, String>> tags;
+    private final Map<String, Function<T, Stream<String>>> known = new TreeMap<>();
+
+    /// Knows `tag:…` and `tag-key`.
+    Filters(Function<T, Map<String, String>> tags) {
+        this.tags = tags;
+        known.put("tag-key", thing -> tags.apply(thing).keySet().stream());
+    }
+
+    /// Adds a filter for which an object has one value.
+    Filters<T> one(String name, Function<T, String> value) {
+        return any(name, thing -> Stream.of(value.apply(thing)));
+    }
+
+    /// Adds a filter for which an object has any number of values.
+    Filters<T> any(String name, Function<T, Stream<String>> values) {
+        known.put(name, values);
+        return this;
     }
 
     /// Reads `Filter.n.Name` and `Filter.n.Value.m`.
-    ///
-    /// @param known the names the action knows, besides `tag:…` and `tag-key`
-    static Filters of(Params params, Set<String> known) {
-        List<Filter> found = new ArrayList<>();
+    Predicate<T> read(Params params) {
+        Predicate<T> all = _ -> true;
         for (int i = 1; params.text("Filter." + i + ".Name").isPresent(); i++) {
-            String name = params.text("Filter." + i + ".Name").orElse("");
-            if (!known.contains(name) && !name.startsWith("tag:") && !name.equals("tag-key")) {
-                throw Refusal.invalidValue("The filter '" + name + "' is invalid");
-            }
-            List<Pattern> values =
-                    params.list("Filter." + i + ".Value").stream().map(Filters::pattern).toList();
-            found.add(new Filter(name, values));
+            Function<T, Stream<String>> values = named(params.require("Filter." + i + ".Name"));
+            Predicate<String> wanted =
+                    params.list("Filter." + i + ".Value").stream()
+                            .map(value -> pattern(value).asMatchPredicate())
+                            .reduce(_ -> false, Predicate::or);
+            all = all.and(thing -> values.apply(thing).anyMatch(wanted));
         }
-        return new Filters(found);
+        return all;
     }
 
-    /// A predicate for objects with these attributes and tags.
-    <T> Predicate<T> on(
-            Function<T, Map<String, List<String>>> attributes,
-            Function<T, Map<String, String>> tags) {
-        return thing ->
-                all.stream()
-                        .allMatch(filter ->
-                                filter.fits(
-                                        actual(
-                                                filter.name(),
-                                                attributes.apply(thing),
-                                                tags.apply(thing))));
-    }
-
-    private static List<String> actual(
-            String name, Map<String, List<String>> attributes, Map<String, String> tags) {
-        if (name.equals("tag-key")) {
-            return List.copyOf(tags.keySet());
-        }
+    private Function<T, Stream<String>> named(String name) {
         if (name.startsWith("tag:")) {
-            String value = tags.get(name.substring("tag:".length()));
-            return value == null ? List.of() : List.of(value);
+            return thing ->
+                    Stream.ofNullable(tags.apply(thing).get(name.substring("tag:".length())));
         }
-        return attributes.getOrDefault(name, List.of());
+        Function<T, Stream<String>> values = known.get(name);
+        if (values == null) {
+            throw Refusal.invalidValue("The filter '" + name + "' is invalid");
+        }
+        return values;
     }
 
     private static Pattern pattern(String value) {

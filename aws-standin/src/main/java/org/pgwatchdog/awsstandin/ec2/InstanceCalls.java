@@ -3,9 +3,9 @@ package org.pgwatchdog.awsstandin.ec2;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.pgwatchdog.awsstandin.api.Params;
 import org.pgwatchdog.awsstandin.api.Xml;
 import org.pgwatchdog.awsstandin.world.ElasticIp;
@@ -35,66 +35,33 @@ final class InstanceCalls {
                     "TerminateInstances",
                     call -> change(call, InstanceState.TERMINATED));
 
-    private static final Set<String> FILTERS =
-            Set.of(
-                    "instance-id",
-                    "instance-state-name",
-                    "instance-state-code",
-                    "instance-type",
-                    "vpc-id",
-                    "subnet-id",
-                    "availability-zone",
-                    "private-ip-address",
-                    "ip-address",
-                    "network-interface.network-interface-id",
-                    "network-interface.addresses.private-ip-address");
-
     private InstanceCalls() {}
 
     private static Consumer<Xml> describe(Ec2Call call) {
         World world = call.seen();
-        List<String> ids = call.params().list("InstanceId");
-        ids.forEach(id -> Lookup.instance(world, id));
-        if (!ids.isEmpty() && call.params().text("MaxResults").isPresent()) {
+        Params params = call.params();
+        Stream<Instance> named =
+                world.instances().values().stream()
+                        .filter(
+                                call.named(
+                                        "InstanceId",
+                                        Instance::id,
+                                        id -> Lookup.instance(world, id)));
+        if (!params.list("InstanceId").isEmpty() && params.text("MaxResults").isPresent()) {
             throw Refusal.bad(
                     "InvalidParameterCombination",
                     "The parameter instancesSet cannot be used with the parameter maxResults");
         }
-        Filters filters = Filters.of(call.params(), FILTERS);
-        call.permit();
-        List<Instance> found =
-                world.instances().values().stream()
-                        .filter(one -> ids.isEmpty() || ids.contains(one.id()))
-                        .filter(filters.on(one -> attributes(world, one), Instance::tags))
-                        .toList();
-        Page<Instance> page = Page.of(call.params(), found, 5, 1000);
-        return xml -> {
-            xml.items(
-                    "reservationSet",
-                    page.items(),
-                    (item, one) ->
-                            item.leaf("reservationId", one.id().replaceFirst("^i-", "r-"))
-                                    .leaf("ownerId", world.account())
-                                    .items("groupSet", List.of(), (_, _) -> {})
-                                    .items(
-                                            "instancesSet",
-                                            List.of(one),
-                                            (inner, instance) -> write(inner, world, instance)));
-            page.write(xml);
-        };
+        List<Instance> found = call.find(named, filters(world));
+        return Page.of(
+                params, "reservationSet", found, 1000, (xml, one) -> reservation(xml, world, one));
     }
 
     private static Consumer<Xml> modifyAttribute(Ec2Call call) {
         String id = call.params().require("InstanceId");
         return call.write(world -> {
             Lookup.instance(world, id);
-            boolean check =
-                    call.params()
-                            .flag("SourceDestCheck.Value")
-                            .orElseThrow(() ->
-                                    Refusal.bad(
-                                            "InvalidParameterCombination",
-                                            "No attributes specified."));
+            boolean check = call.sourceDestCheck();
             call.permit("instance/" + id);
             InstanceRules.sourceDestCheck(
                     world, InstanceRules.onlyInterface(world, id).id(), check);
@@ -152,27 +119,37 @@ final class InstanceCalls {
                                                 inner -> write(inner, old.state())));
     }
 
-    private static Map<String, List<String>> attributes(World world, Instance one) {
-        List<NetworkInterface> enis = world.interfacesOf(one.id());
-        Map<String, List<String>> all = new TreeMap<>();
-        all.put("instance-id", List.of(one.id()));
-        all.put("instance-state-name", List.of(one.state().wireName()));
-        all.put("instance-state-code", List.of(String.valueOf(one.state().code())));
-        all.put("instance-type", List.of(one.type()));
-        List<Subnet> subnets =
-                enis.stream().map(eni -> Lookup.subnet(world, eni.subnetId())).toList();
-        all.put("vpc-id", subnets.stream().map(Subnet::vpcId).toList());
-        all.put("subnet-id", subnets.stream().map(Subnet::id).toList());
-        all.put("availability-zone", subnets.stream().map(Subnet::zone).toList());
-        all.put("private-ip-address", enis.stream().map(NetworkInterface::primaryAddress).toList());
-        all.put("ip-address", publicIp(world, one).stream().toList());
-        all.put(
-                "network-interface.network-interface-id",
-                enis.stream().map(NetworkInterface::id).toList());
-        all.put(
-                "network-interface.addresses.private-ip-address",
-                enis.stream().flatMap(eni -> eni.addresses().stream()).toList());
-        return all;
+    private static Filters<Instance> filters(World world) {
+        Function<Instance, Stream<NetworkInterface>> enis =
+                one -> world.interfacesOf(one.id()).stream();
+        Function<Instance, Stream<Subnet>> subnets =
+                one -> enis.apply(one).map(eni -> Lookup.subnet(world, eni.subnetId()));
+        return new Filters<>(Instance::tags)
+                .one("instance-id", Instance::id)
+                .one("instance-state-name", one -> one.state().wireName())
+                .one("instance-state-code", one -> String.valueOf(one.state().code()))
+                .one("instance-type", Instance::type)
+                .any("vpc-id", one -> subnets.apply(one).map(Subnet::vpcId))
+                .any("subnet-id", one -> subnets.apply(one).map(Subnet::id))
+                .any("availability-zone", one -> subnets.apply(one).map(Subnet::zone))
+                .any(
+                        "private-ip-address",
+                        one -> enis.apply(one).map(NetworkInterface::primaryAddress))
+                .any("ip-address", one -> publicIp(world, one).stream())
+                .any(
+                        "network-interface.network-interface-id",
+                        one -> enis.apply(one).map(NetworkInterface::id))
+                .any(
+                        "network-interface.addresses.private-ip-address",
+                        one -> enis.apply(one).flatMap(eni -> eni.addresses().stream()));
+    }
+
+    /// Each instance has a reservation of its own.
+    private static void reservation(Xml xml, World world, Instance one) {
+        xml.leaf("reservationId", one.id().replaceFirst("^i-", "r-"))
+                .leaf("ownerId", world.account())
+                .leaf("groupSet", "")
+                .items("instancesSet", List.of(one), (item, _) -> write(item, world, one));
     }
 
     private static void write(Xml xml, World world, Instance one) {
@@ -197,15 +174,8 @@ final class InstanceCalls {
             publicIp(world, one).ifPresent(ip -> xml.leaf("ipAddress", ip));
         }
         if (!one.role().isEmpty()) {
-            xml.element(
-                    "iamInstanceProfile",
-                    inner ->
-                            inner.leaf(
-                                    "arn",
-                                    "arn:aws:iam::"
-                                            + world.account()
-                                            + ":instance-profile/"
-                                            + one.role()));
+            String arn = "arn:aws:iam::" + world.account() + ":instance-profile/" + one.role();
+            xml.element("iamInstanceProfile", inner -> inner.leaf("arn", arn));
         }
         xml.items(
                         "networkInterfaceSet",

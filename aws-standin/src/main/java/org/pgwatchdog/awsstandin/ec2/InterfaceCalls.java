@@ -3,10 +3,11 @@ package org.pgwatchdog.awsstandin.ec2;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.pgwatchdog.awsstandin.api.Params;
 import org.pgwatchdog.awsstandin.api.Xml;
 import org.pgwatchdog.awsstandin.world.AddressRules;
@@ -15,6 +16,7 @@ import org.pgwatchdog.awsstandin.world.InstanceRules;
 import org.pgwatchdog.awsstandin.world.Ipv4;
 import org.pgwatchdog.awsstandin.world.Lookup;
 import org.pgwatchdog.awsstandin.world.NetworkInterface;
+import org.pgwatchdog.awsstandin.world.NetworkInterface.Attachment;
 import org.pgwatchdog.awsstandin.world.Refusal;
 import org.pgwatchdog.awsstandin.world.Subnet;
 import org.pgwatchdog.awsstandin.world.World;
@@ -29,78 +31,39 @@ final class InterfaceCalls {
                     "AssignPrivateIpAddresses", InterfaceCalls::assign,
                     "UnassignPrivateIpAddresses", InterfaceCalls::unassign);
 
-    private static final Set<String> FILTERS =
-            Set.of(
-                    "network-interface-id",
-                    "vpc-id",
-                    "subnet-id",
-                    "availability-zone",
-                    "status",
-                    "mac-address",
-                    "source-dest-check",
-                    "private-ip-address",
-                    "addresses.private-ip-address",
-                    "addresses.primary",
-                    "attachment.instance-id",
-                    "attachment.status",
-                    "attachment.attachment-id",
-                    "association.allocation-id",
-                    "association.association-id",
-                    "association.public-ip");
-
     private InterfaceCalls() {}
 
     private static Consumer<Xml> describe(Ec2Call call) {
         World world = call.seen();
-        List<String> ids = call.params().list("NetworkInterfaceId");
-        ids.forEach(id -> Lookup.networkInterface(world, id));
-        Filters filters = Filters.of(call.params(), FILTERS);
-        call.permit();
+        Predicate<NetworkInterface> named =
+                call.named(
+                        "NetworkInterfaceId",
+                        NetworkInterface::id,
+                        id -> Lookup.networkInterface(world, id));
         List<NetworkInterface> found =
-                world.interfaces().values().stream()
-                        .filter(eni -> ids.isEmpty() || ids.contains(eni.id()))
-                        .filter(filters.on(eni -> attributes(world, eni), NetworkInterface::tags))
-                        .toList();
-        Page<NetworkInterface> page = Page.of(call.params(), found, 5, 1000);
-        return xml -> {
-            xml.items("networkInterfaceSet", page.items(), (item, eni) -> write(item, world, eni));
-            page.write(xml);
-        };
+                call.find(world.interfaces().values().stream().filter(named), filters(world));
+        return Page.of(
+                call.params(),
+                "networkInterfaceSet",
+                found,
+                1000,
+                (xml, eni) -> write(xml, world, eni));
     }
 
     private static Consumer<Xml> describeAttribute(Ec2Call call) {
         NetworkInterface eni =
                 Lookup.networkInterface(call.seen(), call.params().require("NetworkInterfaceId"));
-        String attribute = call.params().require("Attribute");
-        call.permit();
-        return switch (attribute) {
-            case "sourceDestCheck" ->
-                    xml ->
-                            xml.leaf("networkInterfaceId", eni.id())
-                                    .element(
-                                            "sourceDestCheck",
-                                            value -> value.leaf("value", eni.sourceDestCheck()));
-            case "description" ->
-                    xml ->
-                            xml.leaf("networkInterfaceId", eni.id())
-                                    .element("description", value -> value.leaf("value", ""));
-            default ->
-                    throw Refusal.invalidValue(
-                            "Value (" + attribute + ") for parameter attribute is invalid.");
-        };
+        return call.attribute(
+                "networkInterfaceId",
+                eni.id(),
+                Map.of("sourceDestCheck", eni.sourceDestCheck(), "description", ""));
     }
 
     private static Consumer<Xml> modifyAttribute(Ec2Call call) {
         String id = call.params().require("NetworkInterfaceId");
         return call.write(world -> {
             Lookup.networkInterface(world, id);
-            boolean check =
-                    call.params()
-                            .flag("SourceDestCheck.Value")
-                            .orElseThrow(() ->
-                                    Refusal.bad(
-                                            "InvalidParameterCombination",
-                                            "No attributes specified."));
+            boolean check = call.sourceDestCheck();
             call.permit("network-interface/" + id);
             InstanceRules.sourceDestCheck(world, id, check);
             return Ec2Call.DONE;
@@ -159,40 +122,36 @@ final class InterfaceCalls {
                 .toList();
     }
 
-    private static Map<String, List<String>> attributes(World world, NetworkInterface eni) {
-        Subnet subnet = Lookup.subnet(world, eni.subnetId());
-        List<ElasticIp> linked =
-                eni.addresses().stream()
-                        .flatMap(one -> world.elasticIpAt(eni.id(), one).stream())
-                        .toList();
-        Map<String, List<String>> all = new TreeMap<>();
-        all.put("network-interface-id", List.of(eni.id()));
-        all.put("vpc-id", List.of(subnet.vpcId()));
-        all.put("subnet-id", List.of(subnet.id()));
-        all.put("availability-zone", List.of(subnet.zone()));
-        all.put("status", List.of(status(eni)));
-        all.put("mac-address", List.of(eni.mac()));
-        all.put("source-dest-check", List.of(String.valueOf(eni.sourceDestCheck())));
-        all.put("private-ip-address", List.of(eni.primaryAddress()));
-        all.put("addresses.private-ip-address", eni.addresses());
-        all.put(
-                "addresses.primary",
-                eni.addresses().size() > 1 ? List.of("true", "false") : List.of("true"));
-        eni.attachment()
-                .ifPresent(one -> {
-                    all.put("attachment.instance-id", List.of(one.instanceId()));
-                    all.put("attachment.status", List.of("attached"));
-                    all.put("attachment.attachment-id", List.of(one.id()));
-                });
-        all.put("association.allocation-id", linked.stream().map(ElasticIp::allocationId).toList());
-        all.put(
-                "association.association-id",
-                linked.stream()
-                        .flatMap(one -> one.link().stream())
-                        .map(ElasticIp.Link::associationId)
-                        .toList());
-        all.put("association.public-ip", linked.stream().map(ElasticIp::publicIp).toList());
-        return all;
+    private static Filters<NetworkInterface> filters(World world) {
+        Function<NetworkInterface, Stream<ElasticIp>> eips =
+                eni -> world.elasticIpsOf(eni.id()).stream();
+        return new Filters<>(NetworkInterface::tags)
+                .one("network-interface-id", NetworkInterface::id)
+                .one("vpc-id", eni -> Lookup.subnet(world, eni.subnetId()).vpcId())
+                .one("subnet-id", NetworkInterface::subnetId)
+                .one("availability-zone", eni -> Lookup.subnet(world, eni.subnetId()).zone())
+                .one("status", InterfaceCalls::status)
+                .one("mac-address", NetworkInterface::mac)
+                .one("source-dest-check", eni -> String.valueOf(eni.sourceDestCheck()))
+                .one("private-ip-address", NetworkInterface::primaryAddress)
+                .any("addresses.private-ip-address", eni -> eni.addresses().stream())
+                .any(
+                        "addresses.primary",
+                        eni -> Stream.of("true", "false").limit(eni.addresses().size()))
+                .any(
+                        "attachment.instance-id",
+                        eni -> eni.attachment().stream().map(Attachment::instanceId))
+                .any("attachment.status", eni -> eni.attachment().stream().map(_ -> "attached"))
+                .any(
+                        "attachment.attachment-id",
+                        eni -> eni.attachment().stream().map(Attachment::id))
+                .any(
+                        "association.allocation-id",
+                        eni -> eips.apply(eni).map(ElasticIp::allocationId))
+                .any(
+                        "association.association-id",
+                        eni -> eips.apply(eni).map(ElasticIp::associationId))
+                .any("association.public-ip", eni -> eips.apply(eni).map(ElasticIp::publicIp));
     }
 
     /// The interface as both this call and DescribeInstances show it.
@@ -211,7 +170,7 @@ final class InterfaceCalls {
                 .leaf("privateDnsName", world.dnsName(eni.primaryAddress()))
                 .leaf("sourceDestCheck", eni.sourceDestCheck())
                 .leaf("interfaceType", "interface")
-                .items("groupSet", List.of(), (_, _) -> {});
+                .leaf("groupSet", "");
         eni.attachment()
                 .ifPresent(one -> xml.element("attachment", inner -> write(inner, world, one)));
         association(xml, world, eni, eni.primaryAddress());
@@ -227,7 +186,7 @@ final class InterfaceCalls {
                         });
     }
 
-    private static void write(Xml xml, World world, NetworkInterface.Attachment one) {
+    private static void write(Xml xml, World world, Attachment one) {
         xml.leaf("attachmentId", one.id())
                 .leaf("instanceId", one.instanceId())
                 .leaf("instanceOwnerId", world.account())

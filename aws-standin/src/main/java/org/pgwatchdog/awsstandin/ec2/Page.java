@@ -3,24 +3,29 @@ package org.pgwatchdog.awsstandin.ec2;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.pgwatchdog.awsstandin.api.Params;
 import org.pgwatchdog.awsstandin.api.Xml;
 import org.pgwatchdog.awsstandin.world.Refusal;
 
 /// One page of a long answer.
-///
-/// @param nextToken where the next page begins; empty on the last one
-record Page<T>(List<T> items, String nextToken) {
+final class Page {
     private static final String MARK = "standin:";
+    private static final int SIZE_MIN = 5;
 
-    /// The page selected by the parameters `MaxResults` and `NextToken`; everything without them.
+    private Page() {}
+
+    /// The page selected by the parameters `MaxResults` and `NextToken`; everything without them. All but the last one
+    /// say where the next begins.
     ///
-    /// @param min the smallest page size allowed
-    /// @param max the largest
-    static <T> Page<T> of(Params params, List<T> all, int min, int max) {
+    /// @param name of the list
+    /// @param max the largest page size allowed
+    static <T> Consumer<Xml> of(
+            Params params, String name, List<T> all, int max, BiConsumer<Xml, T> item) {
         int size = params.number("MaxResults").orElse(Integer.MAX_VALUE);
-        if (size < min) {
-            throw outside(size, "greater than " + min);
+        if (size < SIZE_MIN) {
+            throw outside(size, "greater than " + SIZE_MIN);
         }
         if (size > max && size != Integer.MAX_VALUE) {
             throw outside(size, "less than " + max);
@@ -28,13 +33,12 @@ record Page<T>(List<T> items, String nextToken) {
         int from = params.text("NextToken").map(Page::offset).orElse(0);
         int to = (int) Math.min(all.size(), (long) from + size);
         List<T> items = from >= all.size() ? List.of() : all.subList(from, to);
-        return new Page<>(items, to < all.size() ? token(to) : "");
-    }
-
-    void write(Xml xml) {
-        if (!nextToken.isEmpty()) {
-            xml.leaf("nextToken", nextToken);
-        }
+        return xml -> {
+            xml.items(name, items, item);
+            if (to < all.size()) {
+                xml.leaf("nextToken", token(to));
+            }
+        };
     }
 
     private static String token(int offset) {

@@ -2,8 +2,10 @@ package org.pgwatchdog.awsstandin.ec2;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.pgwatchdog.awsstandin.api.Xml;
 import org.pgwatchdog.awsstandin.world.AvailabilityZone;
 import org.pgwatchdog.awsstandin.world.Cidr;
@@ -27,32 +29,19 @@ final class PlaceCalls {
 
     private static Consumer<Xml> vpcs(Ec2Call call) {
         World world = call.seen();
-        List<String> ids = call.params().list("VpcId");
-        ids.forEach(id -> Lookup.vpc(world, id));
-        Filters filters =
-                Filters.of(
-                        call.params(),
-                        Set.of("vpc-id", "cidr", "state", "cidr-block-association.cidr-block"));
-        call.permit();
-        List<Vpc> found =
+        Stream<Vpc> named =
                 world.vpcs().values().stream()
-                        .filter(one -> ids.isEmpty() || ids.contains(one.id()))
-                        .filter(filters.on(PlaceCalls::attributes, Vpc::tags))
-                        .toList();
-        Page<Vpc> page = Page.of(call.params(), found, 5, 1000);
-        return xml -> {
-            xml.items("vpcSet", page.items(), (item, one) -> write(item, world, one));
-            page.write(xml);
-        };
-    }
-
-    private static Map<String, List<String>> attributes(Vpc vpc) {
-        return Map.of(
-                "vpc-id", List.of(vpc.id()),
-                "state", List.of("available"),
-                "cidr", List.of(vpc.cidrs().getFirst().toString()),
-                "cidr-block-association.cidr-block",
-                        vpc.cidrs().stream().map(Cidr::toString).toList());
+                        .filter(call.named("VpcId", Vpc::id, id -> Lookup.vpc(world, id)));
+        Filters<Vpc> filters =
+                new Filters<>(Vpc::tags)
+                        .one("vpc-id", Vpc::id)
+                        .one("state", _ -> "available")
+                        .one("cidr", vpc -> vpc.cidrs().getFirst().toString())
+                        .any(
+                                "cidr-block-association.cidr-block",
+                                vpc -> vpc.cidrs().stream().map(Cidr::toString));
+        List<Vpc> found = call.find(named, filters);
+        return Page.of(call.params(), "vpcSet", found, 1000, (xml, vpc) -> write(xml, world, vpc));
     }
 
     private static void write(Xml xml, World world, Vpc vpc) {
@@ -63,139 +52,104 @@ final class PlaceCalls {
                 .items(
                         "cidrBlockAssociationSet",
                         vpc.cidrs(),
-                        (item, cidr) ->
-                                item.leaf("cidrBlock", cidr.toString())
-                                        .leaf(
-                                                "associationId",
-                                                "vpc-cidr-assoc-"
-                                                        + vpc.id().substring("vpc-".length()))
-                                        .element(
-                                                "cidrBlockState",
-                                                state -> state.leaf("state", "associated")))
+                        (item, cidr) -> write(item, vpc, cidr))
                 .leaf("dhcpOptionsId", "dopt-0123456789abcdef0")
                 .leaf("instanceTenancy", "default")
                 .leaf("isDefault", false)
                 .tags(vpc.tags());
     }
 
-    private static Consumer<Xml> vpcAttribute(Ec2Call call) {
-        Vpc vpc = Lookup.vpc(call.seen(), call.params().require("VpcId"));
-        String attribute = call.params().require("Attribute");
-        call.permit();
-        return switch (attribute) {
-            case "enableDnsSupport" -> xml -> write(xml, vpc, attribute, vpc.dnsSupport());
-            case "enableDnsHostnames" -> xml -> write(xml, vpc, attribute, vpc.dnsHostnames());
-            default ->
-                    throw Refusal.invalidValue(
-                            "Value (" + attribute + ") for parameter attribute is invalid.");
-        };
+    private static void write(Xml xml, Vpc vpc, Cidr cidr) {
+        xml.leaf("cidrBlock", cidr.toString())
+                .leaf("associationId", "vpc-cidr-assoc-" + vpc.id().substring("vpc-".length()))
+                .element("cidrBlockState", state -> state.leaf("state", "associated"));
     }
 
-    private static void write(Xml xml, Vpc vpc, String attribute, boolean value) {
-        xml.leaf("vpcId", vpc.id()).element(attribute, inner -> inner.leaf("value", value));
+    private static Consumer<Xml> vpcAttribute(Ec2Call call) {
+        Vpc vpc = Lookup.vpc(call.seen(), call.params().require("VpcId"));
+        return call.attribute(
+                "vpcId",
+                vpc.id(),
+                Map.of(
+                        "enableDnsSupport",
+                        vpc.dnsSupport(),
+                        "enableDnsHostnames",
+                        vpc.dnsHostnames()));
     }
 
     private static Consumer<Xml> subnets(Ec2Call call) {
         World world = call.seen();
-        List<String> ids = call.params().list("SubnetId");
-        ids.forEach(id -> Lookup.subnet(world, id));
-        Filters filters =
-                Filters.of(
-                        call.params(),
-                        Set.of("subnet-id", "vpc-id", "availability-zone", "cidr-block", "state"));
-        call.permit();
-        List<Subnet> found =
+        Stream<Subnet> named =
                 world.subnets().values().stream()
-                        .filter(one -> ids.isEmpty() || ids.contains(one.id()))
-                        .filter(filters.on(PlaceCalls::attributes, Subnet::tags))
-                        .toList();
-        Page<Subnet> page = Page.of(call.params(), found, 5, 1000);
-        return xml -> {
-            xml.items(
-                    "subnetSet",
-                    page.items(),
-                    (item, one) ->
-                            item.leaf("subnetId", one.id())
-                                    .leaf("vpcId", one.vpcId())
-                                    .leaf("state", "available")
-                                    .leaf("cidrBlock", one.cidr().toString())
-                                    .leaf("availabilityZone", one.zone())
-                                    .leaf("availabilityZoneId", world.zoneIdOf(one))
-                                    .leaf("ownerId", world.account())
-                                    .tags(one.tags()));
-            page.write(xml);
-        };
+                        .filter(call.named("SubnetId", Subnet::id, id -> Lookup.subnet(world, id)));
+        Filters<Subnet> filters =
+                new Filters<>(Subnet::tags)
+                        .one("subnet-id", Subnet::id)
+                        .one("vpc-id", Subnet::vpcId)
+                        .one("availability-zone", Subnet::zone)
+                        .one("cidr-block", subnet -> subnet.cidr().toString())
+                        .one("state", _ -> "available");
+        List<Subnet> found = call.find(named, filters);
+        return Page.of(
+                call.params(), "subnetSet", found, 1000, (xml, one) -> write(xml, world, one));
     }
 
-    private static Map<String, List<String>> attributes(Subnet subnet) {
-        return Map.of(
-                "subnet-id", List.of(subnet.id()),
-                "vpc-id", List.of(subnet.vpcId()),
-                "availability-zone", List.of(subnet.zone()),
-                "cidr-block", List.of(subnet.cidr().toString()),
-                "state", List.of("available"));
+    private static void write(Xml xml, World world, Subnet subnet) {
+        xml.leaf("subnetId", subnet.id())
+                .leaf("vpcId", subnet.vpcId())
+                .leaf("state", "available")
+                .leaf("cidrBlock", subnet.cidr().toString())
+                .leaf("availabilityZone", subnet.zone())
+                .leaf("availabilityZoneId", world.zoneIdOf(subnet))
+                .leaf("ownerId", world.account())
+                .tags(subnet.tags());
     }
 
     private static Consumer<Xml> availabilityZones(Ec2Call call) {
         World world = call.seen();
-        List<String> names = call.params().list("ZoneName");
-        List<String> zoneIds = call.params().list("ZoneId");
-        names.forEach(name -> checkZone(world.availabilityZones().containsKey(name), name));
-        zoneIds.forEach(id ->
-                checkZone(
-                        world.availabilityZones().values().stream()
-                                .anyMatch(zone -> zone.id().equals(id)),
-                        id));
-        Filters filters =
-                Filters.of(
-                        call.params(),
-                        Set.of(
-                                "state",
-                                "zone-name",
-                                "zone-id",
-                                "region-name",
-                                "zone-type",
-                                "message"));
-        call.permit();
-        List<AvailabilityZone> found =
+        Stream<AvailabilityZone> named =
                 world.availabilityZones().values().stream()
-                        .filter(one -> names.isEmpty() || names.contains(one.name()))
-                        .filter(one -> zoneIds.isEmpty() || zoneIds.contains(one.id()))
-                        .filter(filters.on(one -> attributes(world, one), _ -> Map.of()))
-                        .toList();
+                        .filter(zonesNamed(call, world, "ZoneName", AvailabilityZone::name))
+                        .filter(zonesNamed(call, world, "ZoneId", AvailabilityZone::id));
+        Filters<AvailabilityZone> filters =
+                new Filters<AvailabilityZone>(_ -> Map.of())
+                        .one("state", AvailabilityZone::state)
+                        .one("zone-name", AvailabilityZone::name)
+                        .one("zone-id", AvailabilityZone::id)
+                        .one("region-name", _ -> world.region())
+                        .one("zone-type", _ -> "availability-zone")
+                        .any("message", zone -> zone.messages().stream());
+        List<AvailabilityZone> found = call.find(named, filters);
         return xml ->
-                xml.items(
-                        "availabilityZoneInfo",
-                        found,
-                        (item, one) ->
-                                item.leaf("zoneName", one.name())
-                                        .leaf("zoneId", one.id())
-                                        .leaf("zoneState", one.state())
-                                        .leaf("regionName", world.region())
-                                        .leaf("groupName", world.region() + "-1")
-                                        .leaf("zoneType", "availability-zone")
-                                        .leaf("optInStatus", "opt-in-not-required")
-                                        .leaf("networkBorderGroup", world.region())
-                                        .items(
-                                                "messageSet",
-                                                one.messages(),
-                                                (inner, text) -> inner.leaf("message", text)));
+                xml.items("availabilityZoneInfo", found, (item, one) -> write(item, world, one));
     }
 
-    private static Map<String, List<String>> attributes(World world, AvailabilityZone zone) {
-        return Map.of(
-                "state", List.of(zone.state()),
-                "zone-name", List.of(zone.name()),
-                "zone-id", List.of(zone.id()),
-                "region-name", List.of(world.region()),
-                "zone-type", List.of("availability-zone"),
-                "message", zone.messages());
+    private static void write(Xml xml, World world, AvailabilityZone zone) {
+        xml.leaf("zoneName", zone.name())
+                .leaf("zoneId", zone.id())
+                .leaf("zoneState", zone.state())
+                .leaf("regionName", world.region())
+                .leaf("groupName", world.region() + "-1")
+                .leaf("zoneType", "availability-zone")
+                .leaf("optInStatus", "opt-in-not-required")
+                .leaf("networkBorderGroup", world.region())
+                .items("messageSet", zone.messages(), (item, text) -> item.leaf("message", text));
     }
 
-    private static void checkZone(boolean known, String name) {
-        if (!known) {
-            throw Refusal.invalidValue("Invalid availability zone: [" + name + "]");
-        }
+    private static Predicate<AvailabilityZone> zonesNamed(
+            Ec2Call call,
+            World world,
+            String parameter,
+            Function<AvailabilityZone, String> nameOf) {
+        List<String> known = world.availabilityZones().values().stream().map(nameOf).toList();
+        return call.named(
+                parameter,
+                nameOf,
+                name -> {
+                    if (!known.contains(name)) {
+                        throw Refusal.invalidValue("Invalid availability zone: [" + name + "]");
+                    }
+                });
     }
 
     private static Consumer<Xml> regions(Ec2Call call) {

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.pgwatchdog.awsstandin.api.Params;
 import org.pgwatchdog.awsstandin.api.Xml;
 import org.pgwatchdog.awsstandin.world.Cidr;
@@ -15,32 +15,27 @@ import org.pgwatchdog.awsstandin.world.Refusal;
 import org.pgwatchdog.awsstandin.world.Route;
 import org.pgwatchdog.awsstandin.world.RouteRules;
 import org.pgwatchdog.awsstandin.world.RouteTable;
+import org.pgwatchdog.awsstandin.world.RouteTable.Association;
 import org.pgwatchdog.awsstandin.world.World;
 
 /// The calls about route tables.
 final class RouteTableCalls {
     static final Map<String, Ec2Call.Operation> ALL =
             Map.of(
-                    "DescribeRouteTables", RouteTableCalls::describe,
-                    "CreateRoute", RouteTableCalls::create,
-                    "ReplaceRoute", RouteTableCalls::replace,
-                    "DeleteRoute", RouteTableCalls::delete);
+                    "DescribeRouteTables",
+                    RouteTableCalls::describe,
+                    "CreateRoute",
+                    call -> point(call, RouteRules::create),
+                    "ReplaceRoute",
+                    call -> point(call, RouteRules::replace),
+                    "DeleteRoute",
+                    RouteTableCalls::delete);
 
-    private static final Set<String> FILTERS =
-            Set.of(
-                    "vpc-id",
-                    "owner-id",
-                    "route-table-id",
-                    "route.destination-cidr-block",
-                    "route.state",
-                    "route.origin",
-                    "route.gateway-id",
-                    "route.instance-id",
-                    "route.nat-gateway-id",
-                    "association.main",
-                    "association.subnet-id",
-                    "association.route-table-id",
-                    "association.route-table-association-id");
+    // The filters for the targets of routes.
+    private static final String GATEWAY = "route.gateway-id";
+    private static final String NAT_GATEWAY = "route.nat-gateway-id";
+    private static final String INSTANCE = "route.instance-id";
+
     private static final List<String> GATEWAY_FIELDS =
             List.of(
                     "GatewayId",
@@ -55,58 +50,43 @@ final class RouteTableCalls {
 
     private static Consumer<Xml> describe(Ec2Call call) {
         World world = call.seen();
-        List<String> ids = call.params().list("RouteTableId");
-        ids.forEach(id -> Lookup.table(world, id, call.account()));
-        Filters filters = Filters.of(call.params(), FILTERS);
-        call.permit();
-        List<RouteTable> found =
+        Stream<RouteTable> named =
                 world.routeTables().values().stream()
                         .filter(table -> table.owner().equals(call.account()))
-                        .filter(table -> ids.isEmpty() || ids.contains(table.id()))
-                        .filter(filters.on(table -> attributes(world, table), RouteTable::tags))
-                        .toList();
-        Page<RouteTable> page = Page.of(call.params(), found, 5, 100);
-        return xml -> {
-            xml.items("routeTableSet", page.items(), (item, table) -> write(item, world, table));
-            page.write(xml);
-        };
+                        .filter(
+                                call.named(
+                                        "RouteTableId",
+                                        RouteTable::id,
+                                        id -> Lookup.table(world, id, call.account())));
+        List<RouteTable> found = call.find(named, filters(world));
+        return Page.of(
+                call.params(), "routeTableSet", found, 100, (xml, one) -> write(xml, world, one));
     }
 
-    private static Consumer<Xml> create(Ec2Call call) {
-        return change(
-                call,
-                (world, table, destination) ->
-                        RouteRules.create(world, table, destination, target(world, call.params())));
+    /// A rule that gives a route its target.
+    private interface Rule {
+        void apply(World world, RouteTable table, Cidr destination, Route.Target target);
     }
 
-    private static Consumer<Xml> replace(Ec2Call call) {
-        change(
-                call,
-                (world, table, destination) ->
-                        RouteRules.replace(
-                                world, table, destination, target(world, call.params())));
-        return Ec2Call.DONE;
+    private static Consumer<Xml> point(Ec2Call call, Rule rule) {
+        String id = call.params().require("RouteTableId");
+        Cidr destination = destination(call.params());
+        return call.write(world -> {
+            RouteTable table = Lookup.table(world, id, call.account());
+            Route.Target target = target(world, call.params());
+            call.permit("route-table/" + id);
+            rule.apply(world, table, destination, target);
+            return Ec2Call.DONE;
+        });
     }
 
     private static Consumer<Xml> delete(Ec2Call call) {
-        return change(call, RouteRules::delete);
-    }
-
-    private interface Change {
-        void apply(World world, RouteTable table, Cidr destination);
-    }
-
-    private static Consumer<Xml> change(Ec2Call call, Change change) {
-        Params params = call.params();
-        String id = params.require("RouteTableId");
-        Cidr destination = destination(params);
+        String id = call.params().require("RouteTableId");
+        Cidr destination = destination(call.params());
         return call.write(world -> {
             RouteTable table = Lookup.table(world, id, call.account());
-            if (!call.call().action().equals("DeleteRoute")) {
-                target(world, params);
-            }
             call.permit("route-table/" + id);
-            change.apply(world, table, destination);
+            RouteRules.delete(world, table, destination);
             return Ec2Call.DONE;
         });
     }
@@ -129,13 +109,8 @@ final class RouteTableCalls {
                 .ifPresent(id -> given.add(new Route.ToInterface(id)));
         params.text("InstanceId").ifPresent(id -> given.add(RouteRules.toInstance(world, id)));
         for (String field : GATEWAY_FIELDS) {
-            params.text(field)
-                    .ifPresent(id ->
-                            given.add(
-                                    new Route.ToGateway(
-                                            field.substring(0, 1).toLowerCase(Locale.ROOT)
-                                                    + field.substring(1),
-                                            id)));
+            String written = field.substring(0, 1).toLowerCase(Locale.ROOT) + field.substring(1);
+            params.text(field).ifPresent(id -> given.add(new Route.ToGateway(written, id)));
         }
         if (given.size() != 1) {
             throw Refusal.bad(
@@ -147,39 +122,57 @@ final class RouteTableCalls {
         return given.getFirst();
     }
 
-    private static Map<String, List<String>> attributes(World world, RouteTable table) {
-        Map<String, List<String>> all = new TreeMap<>();
-        all.put("vpc-id", List.of(table.vpcId()));
-        all.put("owner-id", List.of(table.owner()));
-        all.put("route-table-id", List.of(table.id()));
-        for (Route route : table.routes()) {
-            add(all, "route.destination-cidr-block", route.destination().toString());
-            add(all, "route.state", state(world, route));
-            add(all, "route.origin", route.origin().wireName());
-            switch (route.target()) {
-                case Route.Local _ -> add(all, "route.gateway-id", "local");
-                case Route.ToInterface to ->
-                        add(all, "route.instance-id", world.instanceBehind(to.interfaceId()));
-                case Route.ToGateway to ->
-                        add(
-                                all,
-                                to.field().equals("natGatewayId")
-                                        ? "route.nat-gateway-id"
-                                        : "route.gateway-id",
-                                to.id());
-            }
+    private static Filters<RouteTable> filters(World world) {
+        Filters<RouteTable> filters =
+                new Filters<>(RouteTable::tags)
+                        .one("vpc-id", RouteTable::vpcId)
+                        .one("owner-id", RouteTable::owner)
+                        .one("route-table-id", RouteTable::id)
+                        .any(
+                                "route.destination-cidr-block",
+                                ofRoutes(route -> route.destination().toString()))
+                        .any("route.state", ofRoutes(route -> state(world, route)))
+                        .any("route.origin", ofRoutes(route -> route.origin().wireName()))
+                        .any("association.main", ofAssociations(one -> String.valueOf(one.main())))
+                        .any("association.subnet-id", ofAssociations(Association::subnetId))
+                        .any(
+                                "association.route-table-id",
+                                table -> table.associations().stream().map(_ -> table.id()))
+                        .any(
+                                "association.route-table-association-id",
+                                ofAssociations(Association::id));
+        for (String name : List.of(GATEWAY, NAT_GATEWAY, INSTANCE)) {
+            filters.any(name, table -> targets(world, table, name));
         }
-        for (RouteTable.Association one : table.associations()) {
-            add(all, "association.main", String.valueOf(one.main()));
-            add(all, "association.subnet-id", one.subnetId());
-            add(all, "association.route-table-id", table.id());
-            add(all, "association.route-table-association-id", one.id());
-        }
-        return all;
+        return filters;
     }
 
-    private static void add(Map<String, List<String>> all, String name, String value) {
-        all.computeIfAbsent(name, _ -> new ArrayList<>()).add(value);
+    private static Function<RouteTable, Stream<String>> ofRoutes(Function<Route, String> value) {
+        return table -> table.routes().stream().map(value);
+    }
+
+    private static Function<RouteTable, Stream<String>> ofAssociations(
+            Function<Association, String> value) {
+        return table -> table.associations().stream().map(value);
+    }
+
+    /// The targets of a table's routes that this filter is about.
+    private static Stream<String> targets(World world, RouteTable table, String filter) {
+        return table.routes().stream()
+                .map(route ->
+                        switch (route.target()) {
+                            case Route.Local _ -> Map.entry(GATEWAY, "local");
+                            case Route.ToInterface to ->
+                                    Map.entry(INSTANCE, world.instanceBehind(to.interfaceId()));
+                            case Route.ToGateway to ->
+                                    Map.entry(
+                                            to.field().equals("natGatewayId")
+                                                    ? NAT_GATEWAY
+                                                    : GATEWAY,
+                                            to.id());
+                        })
+                .filter(target -> target.getKey().equals(filter))
+                .map(Map.Entry::getValue);
     }
 
     private static void write(Xml xml, World world, RouteTable table) {
@@ -194,7 +187,7 @@ final class RouteTableCalls {
                         "associationSet",
                         table.associations(),
                         (item, one) -> write(item, table, one))
-                .items("propagatingVgwSet", List.of(), (_, _) -> {})
+                .leaf("propagatingVgwSet", "")
                 .tags(table.tags());
     }
 
@@ -215,7 +208,7 @@ final class RouteTableCalls {
         xml.leaf("origin", route.origin().wireName()).leaf("state", state(world, route));
     }
 
-    private static void write(Xml xml, RouteTable table, RouteTable.Association one) {
+    private static void write(Xml xml, RouteTable table, Association one) {
         xml.leaf("routeTableAssociationId", one.id()).leaf("routeTableId", table.id());
         if (!one.main()) {
             xml.leaf("subnetId", one.subnetId());
