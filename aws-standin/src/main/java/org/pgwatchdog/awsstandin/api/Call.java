@@ -23,6 +23,10 @@ public record Call(
 
     /// Whether the action is meant to change something.
     public boolean isWrite() {
+        return isWrite(action);
+    }
+
+    static boolean isWrite(String action) {
         return !action.matches("(Describe|Get|List|Assume|Decode|Simulate).*");
     }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.LongFunction;
 import org.pgwatchdog.awsstandin.http.ApiLimits;
 
 /// All calls in the order in which they took effect: who, when, what, and how it ended. Safe for use by
@@ -35,20 +36,10 @@ public final class CallLog {
     private final Deque<Entry> entries = new ArrayDeque<>();
     private long lastNumber;
 
-    /// Appends an entry and gives it its number.
-    synchronized void add(Entry entry) {
+    /// Appends the entry that is made for the next number.
+    synchronized void add(LongFunction<Entry> entry) {
         lastNumber++;
-        entries.addLast(
-                new Entry(
-                        lastNumber,
-                        entry.arrivedAt(),
-                        entry.at(),
-                        entry.requestId(),
-                        entry.caller(),
-                        entry.action(),
-                        entry.parameters(),
-                        entry.outcome(),
-                        entry.write()));
+        entries.addLast(entry.apply(lastNumber));
         if (entries.size() > ApiLimits.LOG_CALLS_MAX) {
             entries.removeFirst();
         }

@@ -2,7 +2,6 @@ package org.pgwatchdog.awsstandin.api;
 
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -166,27 +165,17 @@ public final class Gateway {
         }
 
         private void record(String outcome, Instant at) {
-            boolean write =
-                    new Call(
-                                    service.name(),
-                                    action,
-                                    params,
-                                    request,
-                                    AccessKey.NOBODY,
-                                    at,
-                                    requestId)
-                            .isWrite();
-            log.add(
+            log.add(number ->
                     new CallLog.Entry(
-                            0,
+                            number,
                             arrivedAt,
                             at,
                             requestId,
                             caller,
                             fullAction(),
-                            Collections.unmodifiableSortedMap(params.all()),
+                            params.all(),
                             outcome,
-                            write));
+                            Call.isWrite(action)));
         }
 
         private String fullAction() {

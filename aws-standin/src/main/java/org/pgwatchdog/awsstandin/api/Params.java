@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.pgwatchdog.awsstandin.http.ApiRequest;
 import org.pgwatchdog.awsstandin.world.Refusal;
 
 /// The parameters of a call, by their names on the wire.
@@ -33,6 +34,18 @@ public final class Params {
             }
         }
         return new Params(found);
+    }
+
+    /// Reads a request of the Query protocol, which EC2, STS and IAM speak.
+    public static Params ofQuery(ApiRequest request) {
+        return ofForm(request.method().equals("GET") ? request.query() : request.body());
+    }
+
+    /// All but the action and the version of such a request.
+    public Params ofAction() {
+        Map<String, String> rest = new TreeMap<>(byName);
+        rest.keySet().removeAll(List.of("Action", "Version"));
+        return new Params(rest);
     }
 
     public SortedMap<String, String> all() {

@@ -1,5 +1,6 @@
 package org.pgwatchdog.awsstandin.api;
 
+import java.util.function.Consumer;
 import org.pgwatchdog.awsstandin.http.ApiAnswer;
 import org.pgwatchdog.awsstandin.world.Refusal;
 
@@ -9,18 +10,10 @@ public final class RestErrors {
 
     public static ApiAnswer answer(Refusal refusal, String namespace, String requestId) {
         String type = refusal.status() < 500 ? "Sender" : "Receiver";
-        return ApiAnswer.xml(
-                refusal.status(),
-                Xml.document(
-                        "ErrorResponse",
-                        namespace,
-                        xml ->
-                                xml.element(
-                                                "Error",
-                                                error ->
-                                                        error.leaf("Type", type)
-                                                                .leaf("Code", refusal.code())
-                                                                .leaf("Message", refusal.text()))
-                                        .leaf("RequestId", requestId)));
+        Consumer<Xml> content =
+                xml ->
+                        xml.element("Error", error -> error.leaf("Type", type).refusal(refusal))
+                                .leaf("RequestId", requestId);
+        return ApiAnswer.xml(refusal.status(), Xml.document("ErrorResponse", namespace, content));
     }
 }

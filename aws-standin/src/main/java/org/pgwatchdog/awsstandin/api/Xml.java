@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.pgwatchdog.awsstandin.world.Refusal;
 
 /// Writes XML text from left to right. All values are escaped.
 public final class Xml {
@@ -65,6 +66,11 @@ public final class Xml {
                 "tagSet",
                 List.copyOf(tags.entrySet()),
                 (xml, tag) -> xml.leaf("key", tag.getKey()).leaf("value", tag.getValue()));
+    }
+
+    /// What all services say of a refusal.
+    public Xml refusal(Refusal refusal) {
+        return leaf("Code", refusal.code()).leaf("Message", refusal.text());
     }
 
     private void escape(String value) {

@@ -1,5 +1,6 @@
 package org.pgwatchdog.awsstandin.ec2;
 
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -42,8 +43,7 @@ public final class Ec2Service implements Service {
 
     @Override
     public Asked asked(ApiRequest request) {
-        Params params =
-                Params.ofForm(request.method().equals("GET") ? request.query() : request.body());
+        Params params = Params.ofQuery(request);
         String action =
                 params.text("Action")
                         .orElseThrow(() ->
@@ -59,10 +59,7 @@ public final class Ec2Service implements Service {
                     "InvalidAction",
                     "The action " + action + " is not valid for this web service.");
         }
-        Map<String, String> rest = new TreeMap<>(params.all());
-        rest.remove("Action");
-        rest.remove("Version");
-        return new Asked(action, new Params(rest));
+        return new Asked(action, params.ofAction());
     }
 
     @Override
@@ -72,39 +69,16 @@ public final class Ec2Service implements Service {
             throw new IllegalStateException("not asked before: " + call.action());
         }
         Consumer<Xml> content = operation.answer(new Ec2Call(call, store, denials, timings));
-        return ApiAnswer.xml(
-                200,
-                Xml.document(
-                        call.action() + "Response",
-                        NAMESPACE,
-                        xml -> {
-                            xml.leaf("requestId", call.requestId());
-                            content.accept(xml);
-                        }));
+        Consumer<Xml> whole = xml -> content.accept(xml.leaf("requestId", call.requestId()));
+        return ApiAnswer.xml(200, Xml.document(call.action() + "Response", NAMESPACE, whole));
     }
 
     @Override
     public ApiAnswer refuse(Refusal refusal, String requestId) {
-        return ApiAnswer.xml(
-                refusal.status(),
-                Xml.document(
-                        "Response",
-                        "",
-                        xml ->
-                                xml.element(
-                                                "Errors",
-                                                errors ->
-                                                        errors.element(
-                                                                "Error",
-                                                                error ->
-                                                                        error.leaf(
-                                                                                        "Code",
-                                                                                        refusal
-                                                                                                .code())
-                                                                                .leaf(
-                                                                                        "Message",
-                                                                                        refusal
-                                                                                                .text())))
-                                        .leaf("RequestID", requestId)));
+        Consumer<Xml> content =
+                xml ->
+                        xml.list("Errors", "Error", List.of(refusal), Xml::refusal)
+                                .leaf("RequestID", requestId);
+        return ApiAnswer.xml(refusal.status(), Xml.document("Response", "", content));
     }
 }

@@ -34,14 +34,9 @@ public final class Denials {
             throw new Refusal(
                     403,
                     "UnauthorizedOperation",
-                    "You are not authorized to perform this operation. User: "
-                            + callerArn
-                            + " is not authorized to perform: "
-                            + fullAction
-                            + " on resource: "
-                            + resourceArn
-                            + " with an explicit deny in an identity-based policy. Encoded"
-                            + " authorization failure message: "
+                    "You are not authorized to perform this operation. "
+                            + why(fullAction, callerArn, resourceArn)
+                            + ". Encoded authorization failure message: "
                             + encoded(fullAction, callerArn, resourceArn));
         }
     }
@@ -49,17 +44,18 @@ public final class Denials {
     /// Refuses as Route 53 and STS do.
     public void checkOther(String fullAction, String callerArn, String resourceArn) {
         if (!permits(fullAction, callerArn, resourceArn)) {
-            throw new Refusal(
-                    403,
-                    "AccessDenied",
-                    "User: "
-                            + callerArn
-                            + " is not authorized to perform: "
-                            + fullAction
-                            + " on resource: "
-                            + resourceArn
-                            + " with an explicit deny in an identity-based policy");
+            throw new Refusal(403, "AccessDenied", why(fullAction, callerArn, resourceArn));
         }
+    }
+
+    private static String why(String fullAction, String callerArn, String resourceArn) {
+        return "User: "
+                + callerArn
+                + " is not authorized to perform: "
+                + fullAction
+                + " on resource: "
+                + resourceArn
+                + " with an explicit deny in an identity-based policy";
     }
 
     private static String encoded(String fullAction, String callerArn, String resourceArn) {

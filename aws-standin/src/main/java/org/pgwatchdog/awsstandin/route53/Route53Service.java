@@ -110,7 +110,7 @@ public final class Route53Service implements Service {
     }
 
     private void permit(Call call) {
-        String id = call.params().text("Id").orElse("");
+        String id = idOf(call);
         String resource =
                 switch (call.action()) {
                     case "GetChange" -> "arn:aws:route53:::change/" + id;
@@ -129,7 +129,7 @@ public final class Route53Service implements Service {
                         world ->
                                 ZoneRules.change(
                                         world,
-                                        ZoneRules.zone(world, call.params().text("Id").orElse("")),
+                                        ZoneRules.zone(world, idOf(call)),
                                         ChangeBatch.edits(call.params()),
                                         call.params().text("Comment").orElse(""),
                                         timing));
@@ -137,7 +137,7 @@ public final class Route53Service implements Service {
     }
 
     private Consumer<Xml> status(Call call) {
-        String id = call.params().text("Id").orElse("");
+        String id = idOf(call);
         ZoneChange change =
                 Optional.ofNullable(store.current().changes().get(id))
                         .orElseThrow(() ->
@@ -150,7 +150,7 @@ public final class Route53Service implements Service {
 
     private Consumer<Xml> records(Call call) {
         Params params = call.params();
-        HostedZone zone = ZoneRules.zone(store.current(), params.text("Id").orElse(""));
+        HostedZone zone = ZoneRules.zone(store.current(), idOf(call));
         RecordSet.Key from =
                 new RecordSet.Key(
                         params.text("name").map(DnsName::canonical).orElse(""),
@@ -165,25 +165,22 @@ public final class Route53Service implements Service {
             xml.list(
                     "ResourceRecordSets",
                     "ResourceRecordSet",
-                    all.stream().limit(size).toList(),
+                    first(all, size),
                     SetElements::write);
-            boolean truncated = all.size() > size;
-            xml.leaf("IsTruncated", truncated);
-            if (truncated) {
-                xml.leaf("NextRecordName", all.get(size).key().name())
-                        .leaf("NextRecordType", all.get(size).key().type());
-                String identifier = all.get(size).key().identifier();
-                if (!identifier.isEmpty()) {
-                    xml.leaf("NextRecordIdentifier", identifier);
-                }
-            }
-            xml.leaf("MaxItems", size);
+            end(xml, all, size, next -> writeNext(xml, next.key()));
         };
+    }
+
+    private static void writeNext(Xml xml, RecordSet.Key next) {
+        xml.leaf("NextRecordName", next.name()).leaf("NextRecordType", next.type());
+        if (!next.identifier().isEmpty()) {
+            xml.leaf("NextRecordIdentifier", next.identifier());
+        }
     }
 
     private Consumer<Xml> zone(Call call) {
         World world = store.current();
-        HostedZone zone = ZoneRules.zone(world, call.params().text("Id").orElse(""));
+        HostedZone zone = ZoneRules.zone(world, idOf(call));
         return xml -> {
             xml.element("HostedZone", inner -> write(inner, zone));
             if (zone.privateZone()) {
@@ -210,17 +207,9 @@ public final class Route53Service implements Service {
         List<HostedZone> all = List.copyOf(store.current().hostedZones().tailMap(marker).values());
         int size = maxItems(call.params());
         return xml -> {
-            xml.list(
-                            "HostedZones",
-                            "HostedZone",
-                            all.stream().limit(size).toList(),
-                            Route53Service::write)
-                    .leaf("Marker", marker)
-                    .leaf("IsTruncated", all.size() > size);
-            if (all.size() > size) {
-                xml.leaf("NextMarker", all.get(size).id());
-            }
-            xml.leaf("MaxItems", size);
+            xml.list("HostedZones", "HostedZone", first(all, size), Route53Service::write)
+                    .leaf("Marker", marker);
+            end(xml, all, size, next -> xml.leaf("NextMarker", next.id()));
         };
     }
 
@@ -237,21 +226,38 @@ public final class Route53Service implements Service {
         List<HostedZone> all = List.copyOf(byName.tailMap(from).values());
         int size = maxItems(call.params());
         return xml -> {
-            xml.list(
-                    "HostedZones",
-                    "HostedZone",
-                    all.stream().limit(size).toList(),
-                    Route53Service::write);
+            xml.list("HostedZones", "HostedZone", first(all, size), Route53Service::write);
             if (!from.name().isEmpty()) {
                 xml.leaf("DNSName", from.name());
             }
-            xml.leaf("IsTruncated", all.size() > size);
-            if (all.size() > size) {
-                xml.leaf("NextDNSName", all.get(size).name())
-                        .leaf("NextHostedZoneId", all.get(size).id());
-            }
-            xml.leaf("MaxItems", size);
+            end(
+                    xml,
+                    all,
+                    size,
+                    next ->
+                            xml.leaf("NextDNSName", next.name())
+                                    .leaf("NextHostedZoneId", next.id()));
         };
+    }
+
+    private static <T> List<T> first(List<T> all, int size) {
+        return all.stream().limit(size).toList();
+    }
+
+    /// Ends a page of that size.
+    ///
+    /// @param next writes where the next page begins, if there is one
+    private static <T> void end(Xml xml, List<T> all, int size, Consumer<T> next) {
+        xml.leaf("IsTruncated", all.size() > size);
+        if (all.size() > size) {
+            next.accept(all.get(size));
+        }
+        xml.leaf("MaxItems", size);
+    }
+
+    /// The zone or the change in the path of a call.
+    private static String idOf(Call call) {
+        return call.params().text("Id").orElse("");
     }
 
     private static int maxItems(Params params) {

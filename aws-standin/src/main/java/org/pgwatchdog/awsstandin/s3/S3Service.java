@@ -7,6 +7,7 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pgwatchdog.awsstandin.api.Call;
@@ -161,14 +162,7 @@ public final class S3Service implements Service {
 
     @Override
     public ApiAnswer refuse(Refusal refusal, String requestId) {
-        return ApiAnswer.xml(
-                refusal.status(),
-                Xml.document(
-                        "Error",
-                        "",
-                        xml ->
-                                xml.leaf("Code", refusal.code())
-                                        .leaf("Message", refusal.text())
-                                        .leaf("RequestId", requestId)));
+        Consumer<Xml> content = xml -> xml.refusal(refusal).leaf("RequestId", requestId);
+        return ApiAnswer.xml(refusal.status(), Xml.document("Error", "", content));
     }
 }

@@ -29,10 +29,7 @@ final class CanonicalRequest {
             text.append(name).append(':').append(String.join(",", values)).append('\n');
         }
         text.append('\n').append(signedHeaders).append('\n');
-        return text.append(
-                        Secrets.hex(
-                                Secrets.sha256(request.body().getBytes(StandardCharsets.UTF_8))))
-                .toString();
+        return text.append(Secrets.hex(Secrets.sha256(request.body()))).toString();
     }
 
     private static String query(String raw) {

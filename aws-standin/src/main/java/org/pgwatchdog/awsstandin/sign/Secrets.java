@@ -12,9 +12,10 @@ final class Secrets {
 
     private Secrets() {}
 
-    static byte[] sha256(byte[] bytes) {
+    static byte[] sha256(String text) {
         try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
+            return MessageDigest.getInstance("SHA-256")
+                    .digest(text.getBytes(StandardCharsets.UTF_8));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);
         }
@@ -28,7 +29,7 @@ final class Secrets {
     static String letters(String from, int length) {
         StringBuilder text = new StringBuilder();
         for (int round = 0; text.length() < length; round++) {
-            for (byte one : sha256((from + round).getBytes(StandardCharsets.UTF_8))) {
+            for (byte one : sha256(from + round)) {
                 text.append(ALPHABET.charAt(one & 31));
             }
         }

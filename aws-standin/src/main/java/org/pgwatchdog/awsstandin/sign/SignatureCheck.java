@@ -64,7 +64,7 @@ public final class SignatureCheck {
     /// @param region the region for which the service accepts signatures
     /// @throws Refusal if the signature is not valid
     public AccessKey verify(ApiRequest request, String service, String region, Instant now) {
-        SignatureRefusals refusals = SignatureRefusals.of(service);
+        SignatureRefusals refusals = new SignatureRefusals(service);
         Scope scope = scopeOf(request).orElseThrow(refusals::missing);
         AccessKey key = keys.find(scope.keyId()).orElseThrow(refusals::unknownKey);
         if (!key.token().equals(request.header("x-amz-security-token"))) {
@@ -127,7 +127,7 @@ public final class SignatureCheck {
                         + "\n"
                         + scope.text()
                         + "\n"
-                        + Secrets.hex(Secrets.sha256(canonical.getBytes(StandardCharsets.UTF_8)));
+                        + Secrets.hex(Secrets.sha256(canonical));
         byte[] secret = ("AWS4" + key.secret()).getBytes(StandardCharsets.UTF_8);
         byte[] derived =
                 hmac(

@@ -1,7 +1,5 @@
 package org.pgwatchdog.awsstandin.sts;
 
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.pgwatchdog.awsstandin.api.Call;
 import org.pgwatchdog.awsstandin.api.Params;
@@ -17,8 +15,7 @@ final class QueryCalls {
 
     /// @param known names of actions, as a regular expression
     static Service.Asked asked(ApiRequest request, String known, String version) {
-        Params params =
-                Params.ofForm(request.method().equals("GET") ? request.query() : request.body());
+        Params params = Params.ofQuery(request);
         String action = params.text("Action").orElse("");
         if (!action.matches(known) || !params.text("Version").orElse("").equals(version)) {
             throw Refusal.bad(
@@ -28,24 +25,15 @@ final class QueryCalls {
                             + " for version "
                             + params.text("Version").orElse("NO_VERSION_SPECIFIED"));
         }
-        Map<String, String> rest = new TreeMap<>(params.all());
-        rest.remove("Action");
-        rest.remove("Version");
-        return new Service.Asked(action, new Params(rest));
+        return new Service.Asked(action, params.ofAction());
     }
 
     static ApiAnswer answer(Call call, String namespace, Consumer<Xml> result) {
-        return ApiAnswer.xml(
-                200,
-                Xml.document(
-                        call.action() + "Response",
-                        namespace,
-                        xml ->
-                                xml.element(call.action() + "Result", result)
-                                        .element(
-                                                "ResponseMetadata",
-                                                inner ->
-                                                        inner.leaf(
-                                                                "RequestId", call.requestId()))));
+        Consumer<Xml> metadata = xml -> xml.leaf("RequestId", call.requestId());
+        Consumer<Xml> content =
+                xml ->
+                        xml.element(call.action() + "Result", result)
+                                .element("ResponseMetadata", metadata);
+        return ApiAnswer.xml(200, Xml.document(call.action() + "Response", namespace, content));
     }
 }
