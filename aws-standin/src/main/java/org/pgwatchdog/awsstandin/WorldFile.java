@@ -1,17 +1,15 @@
 package org.pgwatchdog.awsstandin;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.pgwatchdog.awsstandin.control.Json;
 import org.pgwatchdog.awsstandin.fault.Timings;
 import org.pgwatchdog.awsstandin.forward.TcpForwarder;
 import org.pgwatchdog.awsstandin.sign.AccessKey;
@@ -67,35 +65,35 @@ public record WorldFile(
 
     /// Reads a text.
     public static WorldFile of(String json) {
-        JsonObject root = JsonParser.parseString(json).getAsJsonObject();
-        String account = text(root, "account");
-        WorldBuilder builder = new WorldBuilder(text(root, "region"), account);
-        for (JsonObject one : objects(root, "vpcs")) {
+        Json root = Json.parse(json);
+        String account = root.text("account");
+        WorldBuilder builder = new WorldBuilder(root.text("region"), account);
+        for (Json one : root.objects("vpcs")) {
             builder.vpc(
                     new Vpc(
-                            text(one, "id"),
-                            texts(one, "cidrs").stream().map(Cidr::of).toList(),
-                            flag(one, "dnsSupport", true),
-                            flag(one, "dnsHostnames", true),
+                            one.text("id"),
+                            one.texts("cidrs").stream().map(Cidr::of).toList(),
+                            one.flag("dnsSupport", true),
+                            one.flag("dnsHostnames", true),
                             tags(one)));
         }
-        for (JsonObject one : objects(root, "zones")) {
+        for (Json one : root.objects("zones")) {
             builder.zone(
                     new AvailabilityZone(
-                            text(one, "name"),
-                            text(one, "id"),
-                            text(one, "state", "available"),
-                            texts(one, "messages")));
+                            one.text("name"),
+                            one.text("id"),
+                            one.text("state", "available"),
+                            one.texts("messages")));
         }
-        for (JsonObject one : objects(root, "subnets")) {
-            builder.subnet(text(one, "id"), text(one, "vpc"), text(one, "cidr"), text(one, "zone"));
+        for (Json one : root.objects("subnets")) {
+            builder.subnet(one.text("id"), one.text("vpc"), one.text("cidr"), one.text("zone"));
         }
-        objects(root, "instances").forEach(one -> instance(builder, one));
-        objects(root, "routeTables").forEach(one -> routeTable(builder, one));
-        for (JsonObject one : objects(root, "addresses")) {
-            builder.elasticIp(text(one, "allocation"), text(one, "publicIp"));
+        root.objects("instances").forEach(one -> instance(builder, one));
+        root.objects("routeTables").forEach(one -> routeTable(builder, one));
+        for (Json one : root.objects("addresses")) {
+            builder.elasticIp(one.text("allocation"), one.text("publicIp"));
         }
-        objects(root, "hostedZones").forEach(one -> hostedZone(builder, one));
+        root.objects("hostedZones").forEach(one -> hostedZone(builder, one));
         return new WorldFile(
                 settings(root), builder.build(), keys(root, account), hosts(root), gates(root));
     }
@@ -112,108 +110,103 @@ public record WorldFile(
         return standIn;
     }
 
-    private static void instance(WorldBuilder builder, JsonObject one) {
-        String id = text(one, "id");
+    private static void instance(WorldBuilder builder, Json one) {
+        String id = one.text("id");
         builder.instance(
                 new Instance(
                         id,
                         InstanceState.RUNNING,
-                        text(one, "type", "t3.small"),
-                        text(one, "role", "pgwatchdog"),
+                        one.text("type", "t3.small"),
+                        one.text("role", "pgwatchdog"),
                         new Instance.Metadata(
-                                true,
-                                flag(one, "tokensRequired", true),
-                                number(one, "hopLimit", 1)),
+                                true, one.flag("tokensRequired", true), one.number("hopLimit", 1)),
                         tags(one)));
-        for (JsonObject eni : objects(one, "interfaces")) {
+        for (Json eni : one.objects("interfaces")) {
             builder.networkInterface(
-                    text(eni, "id"),
+                    eni.text("id"),
                     id,
-                    text(eni, "subnet"),
-                    texts(eni, "addresses"),
-                    flag(eni, "sourceDestCheck", true));
+                    eni.text("subnet"),
+                    eni.texts("addresses"),
+                    eni.flag("sourceDestCheck", true));
         }
     }
 
-    private static void routeTable(WorldBuilder builder, JsonObject one) {
-        String id = text(one, "id");
-        if (flag(one, "main", false)) {
-            builder.mainRouteTable(id, text(one, "vpc"));
+    private static void routeTable(WorldBuilder builder, Json one) {
+        String id = one.text("id");
+        if (one.flag("main", false)) {
+            builder.mainRouteTable(id, one.text("vpc"));
         } else {
-            builder.routeTable(id, text(one, "vpc"), texts(one, "subnets").toArray(String[]::new));
+            builder.routeTable(id, one.text("vpc"), one.texts("subnets").toArray(String[]::new));
         }
-        for (JsonObject route : objects(one, "routes")) {
+        for (Json route : one.objects("routes")) {
             Route.Target target =
                     route.has("interface")
-                            ? new Route.ToInterface(text(route, "interface"))
-                            : new Route.ToGateway("gatewayId", text(route, "gateway"));
-            builder.route(id, text(route, "destination"), target);
+                            ? new Route.ToInterface(route.text("interface"))
+                            : new Route.ToGateway("gatewayId", route.text("gateway"));
+            builder.route(id, route.text("destination"), target);
         }
         tags(one).forEach((key, value) -> builder.tag(id, key, value));
         if (one.has("owner")) {
-            builder.owner(id, text(one, "owner"));
+            builder.owner(id, one.text("owner"));
         }
     }
 
-    private static void hostedZone(WorldBuilder builder, JsonObject one) {
-        String id = text(one, "id");
-        builder.hostedZone(id, text(one, "name"), texts(one, "vpcs").toArray(String[]::new));
-        for (JsonObject record : objects(one, "records")) {
+    private static void hostedZone(WorldBuilder builder, Json one) {
+        String id = one.text("id");
+        builder.hostedZone(id, one.text("name"), one.texts("vpcs").toArray(String[]::new));
+        for (Json record : one.objects("records")) {
             builder.record(
                     id,
                     RecordSet.of(
-                            text(record, "name"),
-                            text(record, "type"),
-                            number(record, "ttl", 60),
-                            texts(record, "values").toArray(String[]::new)));
+                            record.text("name"),
+                            record.text("type"),
+                            record.number("ttl", 60),
+                            record.texts("values").toArray(String[]::new)));
         }
     }
 
-    private static StandInSettings settings(JsonObject root) {
-        if (!root.has("listen")) {
-            return StandInSettings.loopback();
-        }
-        JsonObject listen = root.getAsJsonObject("listen");
+    private static StandInSettings settings(Json root) {
+        Json listen = root.object("listen");
         TreeMap<String, Integer> ports = new TreeMap<>();
-        for (Map.Entry<String, JsonElement> one : listen.entrySet()) {
-            if (!List.of("host", "imds").contains(one.getKey())) {
-                ports.put(one.getKey(), one.getValue().getAsInt());
+        for (String name : listen.names()) {
+            if (!List.of("host", "imds").contains(name)) {
+                ports.put(name, listen.number(name, 0));
             }
         }
         return new StandInSettings(
-                text(listen, "host", "127.0.0.1"), ports, number(listen, "imds", 0));
+                listen.text("host", "127.0.0.1"), ports, listen.number("imds", 0));
     }
 
-    private static List<AccessKey> keys(JsonObject root, String account) {
-        return objects(root, "keys").stream()
+    private static List<AccessKey> keys(Json root, String account) {
+        return root.objects("keys").stream()
                 .map(one ->
                         AccessKey.ofUser(
-                                text(one, "id"),
-                                text(one, "secret"),
-                                text(one, "user"),
-                                text(one, "account", account)))
+                                one.text("id"),
+                                one.text("secret"),
+                                one.text("user"),
+                                one.text("account", account)))
                 .toList();
     }
 
-    private static List<Host> hosts(JsonObject root) {
-        return objects(root, "hosts").stream()
+    private static List<Host> hosts(Json root) {
+        return root.objects("hosts").stream()
                 .map(one ->
                         new Host(
-                                text(one, "interface"),
-                                number(one, "port", 0),
-                                endpoint(text(one, "real"))))
+                                one.text("interface"),
+                                one.number("port", 0),
+                                endpoint(one.text("real"))))
                 .toList();
     }
 
-    private static List<Opening> gates(JsonObject root) {
-        return objects(root, "gates").stream()
+    private static List<Opening> gates(Json root) {
+        return root.objects("gates").stream()
                 .map(one ->
                         new Opening(
                                 new TcpForwarder.Gate(
-                                        text(one, "subnet"),
-                                        text(one, "address"),
-                                        number(one, "port", 0)),
-                                endpoint(text(one, "listen"))))
+                                        one.text("subnet"),
+                                        one.text("address"),
+                                        one.number("port", 0)),
+                                endpoint(one.text("listen"))))
                 .toList();
     }
 
@@ -226,48 +219,8 @@ public record WorldFile(
                 text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
     }
 
-    private static List<JsonObject> objects(JsonObject parent, String name) {
-        List<JsonObject> found = new ArrayList<>();
-        if (parent.has(name)) {
-            parent.getAsJsonArray(name).forEach(one -> found.add(one.getAsJsonObject()));
-        }
-        return found;
-    }
-
-    private static List<String> texts(JsonObject parent, String name) {
-        List<String> found = new ArrayList<>();
-        if (parent.has(name)) {
-            parent.getAsJsonArray(name).forEach(one -> found.add(one.getAsString()));
-        }
-        return found;
-    }
-
-    private static Map<String, String> tags(JsonObject parent) {
-        Map<String, String> tags = new TreeMap<>();
-        if (parent.has("tags")) {
-            parent.getAsJsonObject("tags")
-                    .entrySet()
-                    .forEach(one -> tags.put(one.getKey(), one.getValue().getAsString()));
-        }
-        return tags;
-    }
-
-    private static String text(JsonObject parent, String name) {
-        if (!parent.has(name)) {
-            throw new IllegalArgumentException("\"" + name + "\" is missing in " + parent);
-        }
-        return parent.get(name).getAsString();
-    }
-
-    private static String text(JsonObject parent, String name, String fallback) {
-        return parent.has(name) ? parent.get(name).getAsString() : fallback;
-    }
-
-    private static int number(JsonObject parent, String name, int fallback) {
-        return parent.has(name) ? parent.get(name).getAsInt() : fallback;
-    }
-
-    private static boolean flag(JsonObject parent, String name, boolean fallback) {
-        return parent.has(name) ? parent.get(name).getAsBoolean() : fallback;
+    private static Map<String, String> tags(Json parent) {
+        Json tags = parent.object("tags");
+        return tags.names().stream().collect(Collectors.toMap(key -> key, tags::text));
     }
 }

@@ -3,12 +3,12 @@ package org.pgwatchdog.awsstandin.control;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import java.time.Duration;
 import org.pgwatchdog.awsstandin.AwsStandIn;
+import org.pgwatchdog.awsstandin.fault.FaultEffect;
 import org.pgwatchdog.awsstandin.fault.FaultMatch;
 import org.pgwatchdog.awsstandin.fault.Faults;
 import org.pgwatchdog.awsstandin.fault.Throttles;
+import org.pgwatchdog.awsstandin.fault.Timings;
 import org.pgwatchdog.awsstandin.http.ApiAnswer;
 import org.pgwatchdog.awsstandin.http.ApiRequest;
 import org.pgwatchdog.awsstandin.world.AvailabilityZone;
@@ -34,10 +34,7 @@ public final class ControlService {
     public ApiAnswer answer(ApiRequest request) {
         try {
             String[] path = request.path().substring(1).split("/", -1);
-            JsonObject body =
-                    request.body().isEmpty()
-                            ? new JsonObject()
-                            : JsonParser.parseString(request.body()).getAsJsonObject();
+            Json body = Json.parse(request.body().isEmpty() ? "{}" : request.body());
             return switch (request.method()) {
                 case "GET" -> get(request.path());
                 case "POST" -> post(path, body);
@@ -73,8 +70,7 @@ public final class ControlService {
         };
     }
 
-    private ApiAnswer post(String[] path, JsonObject body) {
-        Json json = new Json(body);
+    private ApiAnswer post(String[] path, Json json) {
         switch (path[0]) {
             case "faults" -> {
                 JsonObject made = new JsonObject();
@@ -83,7 +79,7 @@ public final class ControlService {
                         standIn.faults()
                                 .add(
                                         match(json),
-                                        FaultWords.effect(json),
+                                        effect(json),
                                         json.number("times", Faults.EVERY_TIME)));
                 return json(made);
             }
@@ -174,21 +170,12 @@ public final class ControlService {
     }
 
     private void timings(Json json) {
-        if (json.has("readLagMs")) {
-            standIn.timings().readLag(json.milliseconds("readLagMs"));
-        }
-        if (json.has("metadataLagMs")) {
-            standIn.timings().metadataLag(json.milliseconds("metadataLagMs"));
-        }
-        if (json.has("propagationMs")) {
-            standIn.timings().propagation(json.milliseconds("propagationMs"));
-        }
-        if (json.has("processingMs")) {
-            standIn.timings().processing(json.milliseconds("processingMs"));
-        }
-        if (json.has("clockOffsetMs")) {
-            standIn.timings().clockOffset(json.milliseconds("clockOffsetMs"));
-        }
+        Timings timings = standIn.timings();
+        json.milliseconds("readLagMs").ifPresent(timings::readLag);
+        json.milliseconds("metadataLagMs").ifPresent(timings::metadataLag);
+        json.milliseconds("propagationMs").ifPresent(timings::propagation);
+        json.milliseconds("processingMs").ifPresent(timings::processing);
+        json.milliseconds("clockOffsetMs").ifPresent(timings::clockOffset);
     }
 
     private void credentials(String what) {
@@ -213,6 +200,36 @@ public final class ControlService {
                             "a listener can be unplugged (unplug) and plugged in (plug), not "
                                     + what);
         }
+    }
+
+    /// Reads the effect of a fault.
+    ///
+    /// @throws IllegalArgumentException for an unknown effect, with a list of the known ones
+    private static FaultEffect effect(Json json) {
+        String word = json.text("effect");
+        return switch (word) {
+            case "delay" -> new FaultEffect.Delay(json.seconds("seconds"));
+            case "delay-answer" -> new FaultEffect.DelayAnswer(json.seconds("seconds"));
+            case "hold" -> new FaultEffect.Hold();
+            case "hang" -> new FaultEffect.Hang();
+            case "drop" -> new FaultEffect.Drop();
+            case "drop-answer" -> new FaultEffect.DropAnswer();
+            case "half-answer" -> new FaultEffect.HalfAnswer();
+            case "throttle" -> FaultEffect.Fail.requestLimitExceeded();
+            case "internal-error" -> FaultEffect.Fail.internalError();
+            case "unavailable" -> FaultEffect.Fail.unavailable();
+            case "fail" ->
+                    new FaultEffect.Fail(
+                            json.number("status", 400),
+                            json.text("code"),
+                            json.text("message", ""));
+            default ->
+                    throw new IllegalArgumentException(
+                            "effect is delay, delay-answer, hold, hang, drop, drop-answer,"
+                                    + " half-answer, throttle, internal-error, unavailable or fail,"
+                                    + " not "
+                                    + word);
+        };
     }
 
     private static FaultMatch match(Json json) {
@@ -248,10 +265,5 @@ public final class ControlService {
                 405,
                 "text/plain",
                 "GET, POST and DELETE are known, not " + request.method() + "\n");
-    }
-
-    /// A duration of so many milliseconds, fractions allowed.
-    static Duration milliseconds(double number) {
-        return Duration.ofNanos(Math.round(number * 1e6));
     }
 }

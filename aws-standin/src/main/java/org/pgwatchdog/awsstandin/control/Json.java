@@ -1,53 +1,84 @@
 package org.pgwatchdog.awsstandin.control;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
-/// The body of a control request, with readable errors for missing values.
-record Json(JsonObject body) {
-    boolean has(String name) {
+/// An object of a control request or of a world file, with readable errors for missing values.
+public record Json(JsonObject body) {
+    public static Json parse(String text) {
+        return new Json(JsonParser.parseString(text).getAsJsonObject());
+    }
+
+    public boolean has(String name) {
         return body.has(name);
     }
 
-    String text(String name) {
-        require(name);
-        return body.get(name).getAsString();
+    public String text(String name) {
+        return require(name).getAsString();
     }
 
-    String text(String name, String fallback) {
+    public String text(String name, String fallback) {
         return has(name) ? text(name) : fallback;
     }
 
-    List<String> texts(String name) {
-        List<String> found = new ArrayList<>();
-        if (has(name)) {
-            body.getAsJsonArray(name).forEach(one -> found.add(one.getAsString()));
-        }
-        return found;
-    }
-
-    int number(String name, int fallback) {
+    public int number(String name, int fallback) {
         return has(name) ? body.get(name).getAsInt() : fallback;
     }
 
     double real(String name) {
-        require(name);
-        return body.get(name).getAsDouble();
+        return require(name).getAsDouble();
     }
 
-    boolean flag(String name, boolean fallback) {
+    public boolean flag(String name, boolean fallback) {
         return has(name) ? body.get(name).getAsBoolean() : fallback;
     }
 
-    Duration milliseconds(String name) {
-        return ControlService.milliseconds(real(name));
+    /// A number of milliseconds, fractions allowed; empty if it is missing.
+    Optional<Duration> milliseconds(String name) {
+        return has(name) ? Optional.of(duration(real(name))) : Optional.empty();
     }
 
-    private void require(String name) {
+    Duration seconds(String name) {
+        return duration(real(name) * 1000);
+    }
+
+    /// An object; one without members if it is missing.
+    public Json object(String name) {
+        return new Json(has(name) ? body.getAsJsonObject(name) : new JsonObject());
+    }
+
+    public List<Json> objects(String name) {
+        return elements(name).map(one -> new Json(one.getAsJsonObject())).toList();
+    }
+
+    public List<String> texts(String name) {
+        return elements(name).map(JsonElement::getAsString).toList();
+    }
+
+    /// The names of all members.
+    public Set<String> names() {
+        return body.keySet();
+    }
+
+    /// An array; one without elements if it is missing.
+    private Stream<JsonElement> elements(String name) {
+        return has(name) ? body.getAsJsonArray(name).asList().stream() : Stream.empty();
+    }
+
+    private static Duration duration(double milliseconds) {
+        return Duration.ofNanos(Math.round(milliseconds * 1e6));
+    }
+
+    private JsonElement require(String name) {
         if (!has(name)) {
             throw new IllegalArgumentException("\"" + name + "\" is missing in " + body);
         }
+        return body.get(name);
     }
 }
