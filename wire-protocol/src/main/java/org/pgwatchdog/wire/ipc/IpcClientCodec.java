@@ -1,6 +1,5 @@
 package org.pgwatchdog.wire.ipc;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -11,7 +10,6 @@ import org.pgwatchdog.wire.auth.WatchdogKey;
 import org.pgwatchdog.wire.json.JsonException;
 import org.pgwatchdog.wire.json.JsonObject;
 import org.pgwatchdog.wire.json.JsonReader;
-import org.pgwatchdog.wire.json.JsonValue;
 import org.pgwatchdog.wire.json.JsonWriter;
 import org.pgwatchdog.wire.payload.BackendStatusPayload;
 import org.pgwatchdog.wire.payload.ClusterCommandPayload;
@@ -150,17 +148,11 @@ public final class IpcClientCodec {
     }
 
     private static IpcNodeList nodeList(JsonObject root) {
-        List<JsonValue> elements = root.array("WatchdogNodes", ProtocolLimits.ARRAY_LENGTH_MAX);
-        if (elements.size() != root.integer("NodeCount")) {
+        int count = root.array("WatchdogNodes", ProtocolLimits.ARRAY_LENGTH_MAX).size();
+        if (count != root.integer("NodeCount")) {
             throw new JsonException("NodeCount is not the length of WatchdogNodes");
         }
-        List<IpcNodeList.Node> nodes = new ArrayList<>(elements.size());
-        for (JsonValue element : elements) {
-            if (!(element instanceof JsonObject node)) {
-                throw new JsonException("WatchdogNodes holds something else than objects");
-            }
-            nodes.add(node(node));
-        }
+        List<IpcNodeList.Node> nodes = root.objects("WatchdogNodes", count, IpcClientCodec::node);
         return new IpcNodeList(
                 root.integer("RemoteNodeCount"),
                 root.optionalInteger("MemberRemoteNodeCount"),

@@ -64,7 +64,8 @@ public final class IpcServerCodec {
                     frame(IpcType.SUCCESS, variable(TYPE_INT, value));
             case IpcReply.BooleanVariable(boolean value) ->
                     frame(IpcType.SUCCESS, variable(TYPE_BOOLEAN, value ? 1 : 0));
-            case IpcReply.Failover failover -> frame(IpcType.SUCCESS, result(failover));
+            case IpcReply.Failover failover ->
+                    frame(IpcType.SUCCESS, FailoverPayload.result(failover.result()));
             case IpcReply.LeaderData data -> frame(IpcType.SUCCESS, leaderData(data));
         };
     }
@@ -137,12 +138,6 @@ public final class IpcServerCodec {
                 .field("ValueDataType", type)
                 .field("ValueData", value)
                 .bytesWithNul();
-    }
-
-    private static byte[] result(IpcReply.Failover failover) {
-        JsonWriter out = new JsonWriter();
-        FailoverPayload.writeResult(out, failover.result());
-        return out.bytesWithNul();
     }
 
     private static byte[] leaderData(IpcReply.LeaderData data) {

@@ -1,9 +1,11 @@
 package org.pgwatchdog.wire.json;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.function.Function;
 
 /// A parsed object with the native rules for looking up members (protocol v4, 4.2; native
 /// `json_get_*_value_for_key`): names are compared without case, the first match wins, and a member
@@ -47,14 +49,18 @@ public record JsonObject(List<Member> members) implements JsonValue {
                 : OptionalLong.empty();
     }
 
+    /// An integer within `0..max`; -1 if it is missing or outside.
+    public long upTo(String key, long max) {
+        return find(key) instanceof Whole(long value) && value >= 0 && value <= max ? value : -1;
+    }
+
     /// A required boolean: `true`, `false` or an integer, of which only 0 is false.
     public boolean flag(String key) {
-        return switch (find(key)) {
-            case Truth truth -> truth.value();
-            case Whole whole -> whole.value() != 0;
-            case JsonObject _, Array _, Text _, Fraction _, Null _ ->
-                    throw missing(key, "a boolean");
-        };
+        Optional<Boolean> flag = optionalFlag(key);
+        if (flag.isEmpty()) {
+            throw missing(key, "a boolean");
+        }
+        return flag.get();
     }
 
     public Optional<Boolean> optionalFlag(String key) {
@@ -81,18 +87,26 @@ public record JsonObject(List<Member> members) implements JsonValue {
     ///
     /// @param lengthMax more elements are refused
     public List<JsonValue> array(String key, int lengthMax) {
-        return optionalArray(key, lengthMax).orElseThrow(() -> missing(key, "an array"));
+        if (!(find(key) instanceof Array(List<JsonValue> elements))) {
+            throw missing(key, "an array");
+        }
+        if (elements.size() > lengthMax) {
+            throw new JsonException(
+                    key + " has " + elements.size() + " elements, at most " + lengthMax);
+        }
+        return elements;
     }
 
-    public Optional<List<JsonValue>> optionalArray(String key, int lengthMax) {
-        if (!(find(key) instanceof Array array)) {
-            return Optional.empty();
+    /// A required array of objects, each as `reader` reads it.
+    public <T> List<T> objects(String key, int lengthMax, Function<JsonObject, T> reader) {
+        List<T> all = new ArrayList<>();
+        for (JsonValue element : array(key, lengthMax)) {
+            if (!(element instanceof JsonObject object)) {
+                throw new JsonException(key + " holds something else than objects");
+            }
+            all.add(reader.apply(object));
         }
-        if (array.elements().size() > lengthMax) {
-            throw new JsonException(
-                    key + " has " + array.elements().size() + " elements, at most " + lengthMax);
-        }
-        return Optional.of(array.elements());
+        return all;
     }
 
     public Optional<JsonObject> optionalObject(String key) {

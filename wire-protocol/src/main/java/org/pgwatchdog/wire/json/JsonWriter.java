@@ -2,6 +2,8 @@ package org.pgwatchdog.wire.json;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.BiConsumer;
 
 /// Writes one object as native nodes do (protocol v4, 4.1; native `jw_*`): no blanks except one between the colon and
 /// `[` or `{`, booleans as 0 and 1, keys in the order of the calls. One use, one thread.
@@ -58,6 +60,21 @@ public final class JsonWriter {
         put(' ');
         open(true);
         return this;
+    }
+
+    /// Writes an array of objects; nothing if there are none.
+    ///
+    /// @param members writes the members of one
+    public <T> JsonWriter objects(String key, List<T> all, BiConsumer<JsonWriter, T> members) {
+        if (all.isEmpty()) {
+            return this;
+        }
+        beginArray(key);
+        for (T one : all) {
+            members.accept(beginElement(), one);
+            end();
+        }
+        return end();
     }
 
     public JsonWriter beginObject(String key) {

@@ -3,7 +3,6 @@ package org.pgwatchdog.wire.payload;
 import java.util.Optional;
 import org.pgwatchdog.core.message.BookMark;
 import org.pgwatchdog.core.model.NodeId;
-import org.pgwatchdog.core.model.VoteRecord;
 import org.pgwatchdog.wire.json.JsonException;
 import org.pgwatchdog.wire.json.JsonObject;
 import org.pgwatchdog.wire.json.JsonWriter;
@@ -11,7 +10,6 @@ import org.pgwatchdog.wire.json.JsonWriter;
 /// The JSON object `PgWatchdog` in the backends' status: the version of that status, and the failover that was in
 /// progress (docs/protocol/peer.md). Never sent to native nodes.
 public final class BookMarkPayload {
-    private static final String OBJECT = "PgWatchdog";
     private static final String TERM = "BookTerm";
     private static final String NUMBER = "BookNumber";
     private static final String WRITER = "BookWriter";
@@ -19,7 +17,7 @@ public final class BookMarkPayload {
     private BookMarkPayload() {}
 
     public static void write(JsonWriter out, BookMark mark) {
-        out.beginObject(OBJECT)
+        out.beginObject(ExtensionPayload.OBJECT)
                 .field(TERM, mark.term())
                 .field(NUMBER, mark.number())
                 .field(WRITER, mark.writer().value());
@@ -29,29 +27,20 @@ public final class BookMarkPayload {
 
     /// Reads the version; empty if there is none, or one in an unknown form, which a later release may use.
     public static Optional<BookMark> read(JsonObject root) {
-        return root.optionalObject(OBJECT).flatMap(BookMarkPayload::mark);
+        return root.optionalObject(ExtensionPayload.OBJECT).flatMap(BookMarkPayload::mark);
     }
 
     private static Optional<BookMark> mark(JsonObject object) {
-        long term = object.optionalLong(TERM).orElse(0);
+        long term = ExtensionPayload.term(object, TERM);
         long number = object.optionalLong(NUMBER).orElse(0);
-        int writer = object.optionalInteger(WRITER).orElse(-1);
-        boolean valid =
-                term >= 1
-                        && term <= VoteRecord.TERM_MAX
-                        && number >= 1
-                        && writer >= 0
-                        && writer <= NodeId.MAX;
-        if (!valid) {
+        Optional<NodeId> writer = ExtensionPayload.node(object, WRITER);
+        if (term < 1 || number < 1 || writer.isEmpty()) {
             return Optional.empty();
         }
         try {
             return Optional.of(
                     new BookMark(
-                            term,
-                            number,
-                            NodeId.of(writer),
-                            FailoverPayload.readOperation(object)));
+                            term, number, writer.get(), FailoverPayload.readOperation(object)));
         } catch (JsonException _) {
             return Optional.empty();
         }

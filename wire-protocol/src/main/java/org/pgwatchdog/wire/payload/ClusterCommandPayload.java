@@ -1,13 +1,11 @@
 package org.pgwatchdog.wire.payload;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.pgwatchdog.core.message.ClusterCommand;
 import org.pgwatchdog.wire.ProtocolLimits;
 import org.pgwatchdog.wire.json.JsonException;
 import org.pgwatchdog.wire.json.JsonObject;
-import org.pgwatchdog.wire.json.JsonValue;
 import org.pgwatchdog.wire.json.JsonWriter;
 
 /// The JSON of a command for all nodes (protocol v4, 13.2; native `get_wd_exec_cluster_command_json`,
@@ -23,35 +21,32 @@ public final class ClusterCommandPayload {
     private ClusterCommandPayload() {}
 
     public static void write(JsonWriter out, ClusterCommand command) {
-        out.field(COMMAND, command.name()).field(COUNT, command.arguments().size());
-        if (command.arguments().isEmpty()) {
-            return;
-        }
-        out.beginArray(ARGUMENTS);
-        for (ClusterCommand.Argument argument : command.arguments()) {
-            out.beginElement().field(NAME, argument.name()).field(VALUE, argument.value()).end();
-        }
-        out.end();
+        out.field(COMMAND, command.name())
+                .field(COUNT, command.arguments().size())
+                .objects(ARGUMENTS, command.arguments(), ClusterCommandPayload::write);
+    }
+
+    private static void write(JsonWriter out, ClusterCommand.Argument argument) {
+        out.field(NAME, argument.name()).field(VALUE, argument.value());
     }
 
     public static ClusterCommand read(JsonObject root) {
         String name = limited(root, COMMAND).toUpperCase(Locale.ROOT);
-        int count = Math.max(0, root.optionalInteger(COUNT).orElse(0));
-        List<JsonValue> elements =
-                count == 0 ? List.of() : root.array(ARGUMENTS, ClusterCommand.ARGUMENTS_MAX);
-        if (elements.size() != count) {
+        int count = root.optionalInteger(COUNT).orElse(0);
+        if (count <= 0) {
+            return new ClusterCommand(name, List.of());
+        }
+        int length = root.array(ARGUMENTS, ClusterCommand.ARGUMENTS_MAX).size();
+        if (length != count) {
             throw new JsonException(
-                    COUNT + " is " + count + " but " + ARGUMENTS + " has " + elements.size());
+                    COUNT + " is " + count + " but " + ARGUMENTS + " has " + length);
         }
-        List<ClusterCommand.Argument> arguments = new ArrayList<>(elements.size());
-        for (JsonValue element : elements) {
-            if (!(element instanceof JsonObject argument)) {
-                throw new JsonException(ARGUMENTS + " holds something else than objects");
-            }
-            arguments.add(
-                    new ClusterCommand.Argument(limited(argument, NAME), limited(argument, VALUE)));
-        }
-        return new ClusterCommand(name, arguments);
+        return new ClusterCommand(
+                name, root.objects(ARGUMENTS, count, ClusterCommandPayload::argument));
+    }
+
+    private static ClusterCommand.Argument argument(JsonObject object) {
+        return new ClusterCommand.Argument(limited(object, NAME), limited(object, VALUE));
     }
 
     private static String limited(JsonObject object, String key) {

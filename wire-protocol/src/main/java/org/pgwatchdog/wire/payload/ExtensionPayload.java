@@ -2,7 +2,6 @@ package org.pgwatchdog.wire.payload;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.pgwatchdog.core.message.LeaseStanding;
 import org.pgwatchdog.core.message.PauseMark;
@@ -21,7 +20,7 @@ import org.pgwatchdog.wire.json.JsonWriter;
 /// The JSON object `PgWatchdog` in node info, beacon and candidacy (docs/protocol/peer.md). A value in an unknown form
 /// counts as absent, so that the packets of later releases are not refused.
 public final class ExtensionPayload {
-    private static final String OBJECT = "PgWatchdog";
+    static final String OBJECT = "PgWatchdog";
     private static final String TERM = "Term";
     private static final String ASKS = "AsksMs";
     private static final String LINGERS = "Lingers";
@@ -40,14 +39,11 @@ public final class ExtensionPayload {
     /// The longest valid duration. It keeps the arithmetic from overflowing.
     private static final long MILLIS_MAX = Duration.ofDays(365).toMillis();
 
-    /// The longest valid age: as many seconds as fit into the native `SecondsSinceStartup`.
+    /// The longest valid age: as many seconds as fit into the native `SecondsSinceStartup`. A node may run for longer than
+    /// any promise lasts.
     private static final long AGE_MAX = Integer.MAX_VALUE * 1000L;
 
     private ExtensionPayload() {}
-
-    static void write(JsonWriter out, PeerExtension extension, PeerAside aside) {
-        write(out, extension, aside, Optional.empty());
-    }
 
     static void write(
             JsonWriter out, PeerExtension extension, PeerAside aside, Optional<Boolean> pgpoolUp) {
@@ -109,27 +105,15 @@ public final class ExtensionPayload {
         if (ok.isEmpty()) {
             return Optional.empty();
         }
-        OptionalLong since = object.optionalLong(VIP_SINCE);
-        OptionalLong latency = object.optionalLong(VIP_LATENCY);
-        return ok.filter(_ -> isMillis(since))
-                .map(serves ->
-                        new VipReach(
-                                serves,
-                                Duration.ofMillis(since.getAsLong()),
-                                isMillis(latency)
-                                        ? Optional.of(Duration.ofMillis(latency.getAsLong()))
-                                        : Optional.empty()));
+        Optional<Duration> latency = duration(object, VIP_LATENCY, MILLIS_MAX);
+        return duration(object, VIP_SINCE, MILLIS_MAX)
+                .map(since -> new VipReach(ok.get(), since, latency));
     }
 
     private static Optional<HybridTime> stamp(JsonObject object) {
-        long millis = object.optionalLong(CLOCK).orElse(-1);
-        if (millis < 0) {
-            return Optional.empty();
-        }
-        OptionalInt tick = object.optionalInteger(TICK);
-        return millis <= HybridTime.MILLIS_MAX && tick.orElse(-1) >= 0
-                ? Optional.of(new HybridTime(millis, tick.getAsInt()))
-                : Optional.empty();
+        long millis = object.upTo(CLOCK, HybridTime.MILLIS_MAX);
+        int tick = millis < 0 ? -1 : object.optionalInteger(TICK).orElse(-1);
+        return tick < 0 ? Optional.empty() : Optional.of(new HybridTime(millis, tick));
     }
 
     private static void write(JsonWriter out, LeaseStanding lease) {
@@ -163,63 +147,52 @@ public final class ExtensionPayload {
 
     private static Optional<PeerExtension> extension(JsonObject object) {
         int level = object.optionalInteger("Level").orElse(0);
-        OptionalLong term = object.optionalLong(TERM);
-        return level >= 1 && isTerm(term)
-                ? Optional.of(
-                        new PeerExtension(
-                                level,
-                                term.getAsLong(),
-                                node(object, "Successor"),
-                                lease(object),
-                                age(object),
-                                PrimaryPayload.databases(object),
-                                PrimaryPayload.permit(object)))
-                : Optional.empty();
-    }
-
-    private static Optional<Duration> age(JsonObject object) {
-        OptionalLong millis = object.optionalLong(AGE);
-        return isAge(millis)
-                ? Optional.of(Duration.ofMillis(millis.getAsLong()))
-                : Optional.empty();
+        long term = term(object, TERM);
+        if (level < 1 || term < 0) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new PeerExtension(
+                        level,
+                        term,
+                        node(object, "Successor"),
+                        lease(object),
+                        duration(object, AGE, AGE_MAX),
+                        PrimaryPayload.databases(object),
+                        PrimaryPayload.permit(object)));
     }
 
     private static Optional<LeaseStanding> lease(JsonObject object) {
-        OptionalLong voted = object.optionalLong("Voted");
-        OptionalLong claim = object.optionalLong("Claim");
-        OptionalLong released = object.optionalLong("Released");
-        OptionalLong grants = object.optionalLong("Grants");
-        OptionalLong readyFor = object.optionalLong("ReadyFor");
-        OptionalLong stamp = object.optionalLong("PauseStamp");
-        OptionalLong promise = object.optionalLong("PromiseMs");
-        OptionalLong asks = object.optionalLong(ASKS);
-        boolean terms =
-                isTerm(voted)
-                        && isTerm(claim)
-                        && isTerm(released)
-                        && isTerm(grants)
-                        && isTerm(readyFor)
-                        && isTerm(stamp);
-        if (!terms || !isMillis(promise) || !isMillis(asks)) {
+        long voted = term(object, "Voted");
+        long claim = term(object, "Claim");
+        long released = term(object, "Released");
+        long grants = term(object, "Grants");
+        long readyFor = term(object, "ReadyFor");
+        long stamp = term(object, "PauseStamp");
+        long promise = object.upTo("PromiseMs", MILLIS_MAX);
+        long asks = object.upTo(ASKS, MILLIS_MAX);
+        if (voted < 0 || claim < 0 || released < 0 || grants < 0 || readyFor < 0 || stamp < 0) {
+            return Optional.empty();
+        }
+        if (promise < 0 || asks < 0) {
             return Optional.empty();
         }
         VoteRecord record =
                 new VoteRecord(
-                        voted.getAsLong(),
+                        voted,
                         node(object, "VotedFor"),
                         node(object, "PromisedTo"),
-                        Duration.ofMillis(promise.getAsLong()));
+                        Duration.ofMillis(promise));
         return Optional.of(
                 new LeaseStanding(
                         record,
-                        claim.getAsLong(),
+                        claim,
                         object.optionalFlag("Elected").orElse(false),
-                        Duration.ofMillis(asks.getAsLong()),
-                        released.getAsLong(),
-                        new PauseMark(
-                                stamp.getAsLong(), object.optionalFlag("Paused").orElse(false)),
-                        grants.getAsLong(),
-                        readyFor.getAsLong(),
+                        Duration.ofMillis(asks),
+                        released,
+                        new PauseMark(stamp, object.optionalFlag("Paused").orElse(false)),
+                        grants,
+                        readyFor,
                         object.optionalFlag(LINGERS).orElse(false),
                         object.optionalFlag(OVERLAPS).orElse(false),
                         object.optionalFlag(HAS_VIP).orElse(false)));
@@ -254,32 +227,24 @@ public final class ExtensionPayload {
     }
 
     private static Optional<PeerMessage.Candidacy> candidacy(JsonObject object) {
-        OptionalLong term = object.optionalLong(TERM);
-        OptionalLong asks = object.optionalLong(ASKS);
-        return isTerm(term) && term.getAsLong() > 0 && isMillis(asks)
-                ? Optional.of(
-                        new PeerMessage.Candidacy(
-                                term.getAsLong(), Duration.ofMillis(asks.getAsLong())))
+        long term = term(object, TERM);
+        long asks = object.upTo(ASKS, MILLIS_MAX);
+        return term > 0 && asks >= 0
+                ? Optional.of(new PeerMessage.Candidacy(term, Duration.ofMillis(asks)))
                 : Optional.empty();
     }
 
-    private static boolean isTerm(OptionalLong number) {
-        return number.isPresent()
-                && number.getAsLong() >= 0
-                && number.getAsLong() <= VoteRecord.TERM_MAX;
+    /// A term; -1 if it is missing or invalid.
+    static long term(JsonObject object, String key) {
+        return object.upTo(key, VoteRecord.TERM_MAX);
     }
 
-    private static boolean isMillis(OptionalLong number) {
-        return number.isPresent() && number.getAsLong() >= 0 && number.getAsLong() <= MILLIS_MAX;
+    static Optional<Duration> duration(JsonObject object, String key, long millisMax) {
+        long millis = object.upTo(key, millisMax);
+        return millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
     }
 
-    /// Whether this is a valid age. Its limit is not [#MILLIS_MAX], because a node may run for longer than any promise
-    /// lasts.
-    private static boolean isAge(OptionalLong number) {
-        return number.isPresent() && number.getAsLong() >= 0 && number.getAsLong() <= AGE_MAX;
-    }
-
-    private static Optional<NodeId> node(JsonObject object, String key) {
+    static Optional<NodeId> node(JsonObject object, String key) {
         int id = object.optionalInteger(key).orElse(-1);
         return id >= 0 && id <= NodeId.MAX ? Optional.of(NodeId.of(id)) : Optional.empty();
     }

@@ -26,14 +26,13 @@ public final class FailoverPayload {
     private static final String RESULT = "FAILOVER_COMMAND_RESULT";
     private static final int FLAGS_MASK = 0xff;
 
-    private static final String EXTENSION = "PgWatchdog";
     private static final String EVENT_ID = "EventId";
 
     private FailoverPayload() {}
 
     /// Writes the failover that a leader begins, for its pgwatchdog followers; native nodes read no payload here.
     public static void writeStart(JsonWriter out, FailoverOperation operation) {
-        out.beginObject(EXTENSION);
+        out.beginObject(ExtensionPayload.OBJECT);
         writeOperation(out, operation);
         out.end();
     }
@@ -56,7 +55,7 @@ public final class FailoverPayload {
         }
         try {
             return JsonReader.parseObject(payload)
-                    .optionalObject(EXTENSION)
+                    .optionalObject(ExtensionPayload.OBJECT)
                     .flatMap(FailoverPayload::operation);
         } catch (JsonException _) {
             return Optional.empty();
@@ -112,8 +111,12 @@ public final class FailoverPayload {
         return new FailoverRequest(kind, flags, backendIds);
     }
 
-    public static void writeResult(JsonWriter out, FailoverResult result) {
-        out.field(RESULT, result.code()).field("FAILOVER_COMMAND_ID", 0);
+    /// The result with a NUL after it, for a peer as for a local client.
+    public static byte[] result(FailoverResult result) {
+        return new JsonWriter()
+                .field(RESULT, result.code())
+                .field("FAILOVER_COMMAND_ID", 0)
+                .bytesWithNul();
     }
 
     public static FailoverResult readResult(JsonObject root) {

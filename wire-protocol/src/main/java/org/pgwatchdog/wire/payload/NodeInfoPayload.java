@@ -3,6 +3,7 @@ package org.pgwatchdog.wire.payload;
 import java.util.Optional;
 import org.pgwatchdog.core.message.NodeInfo;
 import org.pgwatchdog.core.message.PeerAside;
+import org.pgwatchdog.core.message.PeerMessage.IAmLeader;
 import org.pgwatchdog.core.message.Standing;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.QuorumStatus;
@@ -12,8 +13,9 @@ import org.pgwatchdog.wire.json.JsonException;
 import org.pgwatchdog.wire.json.JsonObject;
 import org.pgwatchdog.wire.json.JsonWriter;
 
-/// The JSON of ADD NODE and NODE INFO, and the part of it that the beacon repeats (protocol v4, 7.2, 7.3; native
-/// `get_watchdog_node_info_json`, `get_watchdog_node_from_json`, `get_beacon_message_json`).
+/// The JSON of ADD NODE and NODE INFO, and of the leader's beacon, which repeats a part of it (protocol v4, 7.2, 7.3;
+/// native `get_watchdog_node_info_json`, `get_watchdog_node_from_json`, `get_beacon_message_json`,
+/// `parse_beacon_message_json`).
 public final class NodeInfoPayload {
     private static final String AUTH_KEY = "authkey";
 
@@ -32,14 +34,6 @@ public final class NodeInfoPayload {
     /// The digest in this document.
     public static Optional<String> digest(JsonObject root) {
         return root.optionalText(AUTH_KEY);
-    }
-
-    /// Writes all keys in native order; `authkey` comes last.
-    ///
-    /// @param aside sent only together with an extension
-    public static void write(
-            JsonWriter out, NodeInfo info, Optional<String> digest, PeerAside aside) {
-        write(out, info, digest, aside, Optional.empty());
     }
 
     /// Writes all keys in native order; `authkey` comes last.
@@ -98,7 +92,22 @@ public final class NodeInfoPayload {
                 ExtensionPayload.read(root));
     }
 
-    static void writeStanding(JsonWriter out, Standing standing) {
+    /// Writes all keys of a beacon in native order.
+    ///
+    /// @param aside sent only together with an extension
+    public static void writeBeacon(JsonWriter out, IAmLeader beacon, PeerAside aside) {
+        out.field("State", beacon.state().code());
+        writeStanding(out, beacon.standing());
+        beacon.extension()
+                .ifPresent(extension ->
+                        ExtensionPayload.write(out, extension, aside, Optional.empty()));
+    }
+
+    public static IAmLeader readBeacon(JsonObject root) {
+        return new IAmLeader(state(root), readStanding(root), ExtensionPayload.read(root));
+    }
+
+    private static void writeStanding(JsonWriter out, Standing standing) {
         out.field("SecondsSinceStartup", standing.secondsSinceStartup())
                 .field("SecondsSinceCurrentState", standing.secondsSinceCurrentState())
                 .field("QuorumStatus", standing.quorum().code())
@@ -106,7 +115,7 @@ public final class NodeInfoPayload {
                 .field("Escalated", standing.escalated());
     }
 
-    static Standing readStanding(JsonObject root) {
+    private static Standing readStanding(JsonObject root) {
         return new Standing(
                 root.integer("SecondsSinceStartup"),
                 root.integer("SecondsSinceCurrentState"),
@@ -115,7 +124,7 @@ public final class NodeInfoPayload {
                 root.flag("Escalated"));
     }
 
-    static WatchdogState state(JsonObject root) {
+    private static WatchdogState state(JsonObject root) {
         int code = root.integer("State");
         return WatchdogState.fromCode(code)
                 .orElseThrow(() -> new JsonException("State " + code + " is not within 0..12"));

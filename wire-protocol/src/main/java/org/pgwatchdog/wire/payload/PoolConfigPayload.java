@@ -1,5 +1,7 @@
 package org.pgwatchdog.wire.payload;
 
+import static org.pgwatchdog.wire.ProtocolLimits.ARRAY_LENGTH_MAX;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -7,7 +9,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import org.pgwatchdog.core.model.PoolConfig;
 import org.pgwatchdog.wire.ProtocolLimits;
 import org.pgwatchdog.wire.json.JsonException;
@@ -82,21 +83,9 @@ public final class PoolConfigPayload {
         for (PoolConfig.Setting setting : config.settings()) {
             out.field(setting.name(), setting.value());
         }
-        if (!config.healthChecks().isEmpty()) {
-            out.beginArray(HEALTH_CHECKS);
-            config.healthChecks().forEach(check -> write(out, check));
-            out.end();
-        }
-        if (!config.backends().isEmpty()) {
-            out.beginArray(BACKENDS);
-            config.backends().forEach(backend -> write(out, backend));
-            out.end();
-        }
-        if (!config.nodes().isEmpty()) {
-            out.beginArray(NODES);
-            config.nodes().forEach(node -> write(out, node));
-            out.end();
-        }
+        out.objects(HEALTH_CHECKS, config.healthChecks(), PoolConfigPayload::write)
+                .objects(BACKENDS, config.backends(), PoolConfigPayload::write)
+                .objects(NODES, config.nodes(), PoolConfigPayload::write);
     }
 
     public static PoolConfig read(JsonObject root) {
@@ -106,38 +95,32 @@ public final class PoolConfigPayload {
         return new PoolConfig(
                 settings(root),
                 root.has(HEALTH_CHECKS)
-                        ? elements(root, HEALTH_CHECKS, PoolConfigPayload::healthCheck)
+                        ? root.objects(
+                                HEALTH_CHECKS, ARRAY_LENGTH_MAX, PoolConfigPayload::healthCheck)
                         : List.of(),
-                elements(root, BACKENDS, PoolConfigPayload::backend),
-                elements(
-                        root,
+                root.objects(BACKENDS, ARRAY_LENGTH_MAX, PoolConfigPayload::backend),
+                root.objects(
                         root.has(REMOTE_NODES) ? REMOTE_NODES : NODES,
+                        ARRAY_LENGTH_MAX,
                         PoolConfigPayload::node));
     }
 
     private static void write(JsonWriter out, PoolConfig.HealthCheck check) {
-        out.beginElement()
-                .field(TIMEOUT, check.timeout())
+        out.field(TIMEOUT, check.timeout())
                 .field(PERIOD, check.period())
                 .field(RETRIES, check.maxRetries())
                 .field(DELAY, check.retryDelay())
-                .field(CONNECT_TIMEOUT, check.connectTimeout())
-                .end();
+                .field(CONNECT_TIMEOUT, check.connectTimeout());
     }
 
     private static void write(JsonWriter out, PoolConfig.Backend backend) {
-        out.beginElement()
-                .field("backend_hostname", backend.host())
-                .field("backend_port", backend.port())
-                .end();
+        out.field("backend_hostname", backend.host()).field("backend_port", backend.port());
     }
 
     private static void write(JsonWriter out, PoolConfig.Node node) {
-        out.beginElement()
-                .field("hostname", node.host())
+        out.field("hostname", node.host())
                 .field("wd_port", node.wdPort())
-                .field("pgpool_port", node.pgpoolPort())
-                .end();
+                .field("pgpool_port", node.pgpoolPort());
     }
 
     /// All integers and booleans of the root in the document's order, each name once.
@@ -170,18 +153,6 @@ public final class PoolConfigPayload {
                     JsonValue.Null _ ->
                     OptionalInt.empty();
         };
-    }
-
-    private static <T> List<T> elements(
-            JsonObject root, String key, Function<JsonObject, T> reader) {
-        List<T> result = new ArrayList<>();
-        for (JsonValue element : root.array(key, ProtocolLimits.ARRAY_LENGTH_MAX)) {
-            if (!(element instanceof JsonObject object)) {
-                throw new JsonException(key + " holds something else than objects");
-            }
-            result.add(reader.apply(object));
-        }
-        return result;
     }
 
     /// Every key is optional, as in native nodes.

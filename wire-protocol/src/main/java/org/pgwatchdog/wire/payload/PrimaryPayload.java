@@ -4,9 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.pgwatchdog.core.message.GuardedDatabases;
 import org.pgwatchdog.core.message.PrimaryPermit;
 import org.pgwatchdog.core.message.PrimaryRole;
@@ -26,9 +27,6 @@ final class PrimaryPayload {
     /// Backend numbers, each with its timeline.
     private static final Pattern ROLES =
             Pattern.compile("(\\d{1,3}@\\d{1,9}(,\\d{1,3}@\\d{1,9})*)?");
-
-    private static final Pattern ONE_ROLE = Pattern.compile("(\\d+)@(\\d+)");
-    private static final Pattern NUMBER = Pattern.compile("\\d+");
 
     private PrimaryPayload() {}
 
@@ -63,32 +61,16 @@ final class PrimaryPayload {
     }
 
     static Optional<GuardedDatabases> databases(JsonObject extension) {
-        return extension
-                .optionalObject(DATABASES)
-                .flatMap(object -> {
-                    Optional<List<Integer>> guarded = backends(object, "Guarded");
-                    Optional<List<PrimaryRole>> primaries = roles(object, "Primaries");
-                    Optional<List<PrimaryRole>> held = roles(object, "Held");
-                    return guarded.isPresent() && primaries.isPresent() && held.isPresent()
-                            ? Optional.of(
-                                    new GuardedDatabases(
-                                            guarded.get(), primaries.get(), held.get()))
-                            : Optional.empty();
-                });
+        return extension.optionalObject(DATABASES).flatMap(PrimaryPayload::databasesOf);
     }
 
-    private static Optional<List<PrimaryRole>> roles(JsonObject object, String key) {
-        return object.optionalText(key)
-                .filter(text -> ROLES.matcher(text).matches())
-                .map(text ->
-                        ONE_ROLE.matcher(text)
-                                .results()
-                                .map(match ->
-                                        new PrimaryRole(
-                                                Integer.parseInt(match.group(1)),
-                                                Integer.parseInt(match.group(2))))
-                                .toList())
-                .filter(list -> list.size() <= GuardedDatabases.BACKENDS_MAX);
+    private static Optional<GuardedDatabases> databasesOf(JsonObject object) {
+        Optional<List<Integer>> guarded = backends(object, "Guarded");
+        Optional<List<PrimaryRole>> primaries = roles(object, "Primaries");
+        Optional<List<PrimaryRole>> held = roles(object, "Held");
+        return guarded.isPresent() && primaries.isPresent() && held.isPresent()
+                ? Optional.of(new GuardedDatabases(guarded.get(), primaries.get(), held.get()))
+                : Optional.empty();
     }
 
     static Optional<PrimaryPermit> permit(JsonObject extension) {
@@ -97,33 +79,45 @@ final class PrimaryPayload {
 
     private static Optional<PrimaryPermit> permitOf(JsonObject object) {
         OptionalInt answered = object.optionalInteger("Answered");
-        OptionalLong rest = object.optionalLong("RestMs");
+        Optional<Duration> rest =
+                ExtensionPayload.duration(object, "RestMs", PrimaryPermit.UNLIMITED.toMillis());
         Optional<List<Integer>> allowed = backends(object, "Allowed");
         Optional<List<Integer>> ending = backends(object, "Ending");
-        boolean valid =
-                answered.isPresent()
-                        && rest.orElse(-1) >= 0
-                        && rest.getAsLong() <= PrimaryPermit.UNLIMITED.toMillis();
-        return valid && allowed.isPresent() && ending.isPresent()
-                ? Optional.of(
-                        new PrimaryPermit(
-                                answered.getAsInt(),
-                                Duration.ofMillis(rest.getAsLong()),
-                                allowed.get(),
-                                ending.get(),
-                                object.optionalFlag("Orderly").orElse(false),
-                                backends(object, "Resuming").orElse(List.of())))
-                : Optional.empty();
+        if (answered.isEmpty() || rest.isEmpty() || allowed.isEmpty() || ending.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new PrimaryPermit(
+                        answered.getAsInt(),
+                        rest.get(),
+                        allowed.get(),
+                        ending.get(),
+                        object.optionalFlag("Orderly").orElse(false),
+                        backends(object, "Resuming").orElse(List.of())));
     }
 
     private static Optional<List<Integer>> backends(JsonObject object, String key) {
+        return list(object, key, BACKENDS, Integer::valueOf);
+    }
+
+    private static Optional<List<PrimaryRole>> roles(JsonObject object, String key) {
+        return list(object, key, ROLES, PrimaryPayload::role);
+    }
+
+    private static PrimaryRole role(String text) {
+        String[] numbers = text.split("@", 2);
+        return new PrimaryRole(Integer.parseInt(numbers[0]), Integer.parseInt(numbers[1]));
+    }
+
+    /// The entries between the commas of a text of that form.
+    private static <T> Optional<List<T>> list(
+            JsonObject object, String key, Pattern form, Function<String, T> entry) {
         return object.optionalText(key)
-                .filter(text -> BACKENDS.matcher(text).matches())
+                .filter(text -> form.matcher(text).matches())
                 .map(text ->
-                        NUMBER.matcher(text)
-                                .results()
-                                .map(match -> Integer.valueOf(match.group()))
-                                .toList())
+                        text.isEmpty()
+                                ? List.<T>of()
+                                : Stream.of(text.split(",", -1)).map(entry).toList())
                 .filter(list -> list.size() <= GuardedDatabases.BACKENDS_MAX);
     }
 }

@@ -13,7 +13,6 @@ import org.pgwatchdog.wire.json.JsonObject;
 import org.pgwatchdog.wire.json.JsonReader;
 import org.pgwatchdog.wire.json.JsonWriter;
 import org.pgwatchdog.wire.payload.BackendStatusPayload;
-import org.pgwatchdog.wire.payload.BeaconPayload;
 import org.pgwatchdog.wire.payload.BookMarkPayload;
 import org.pgwatchdog.wire.payload.ClusterCommandPayload;
 import org.pgwatchdog.wire.payload.ExtensionPayload;
@@ -129,16 +128,12 @@ public final class PeerMessageCodec {
             case PeerMessage.Candidacy candidacy ->
                     json(out -> ExtensionPayload.writeCandidacy(out, candidacy, aside.stamp()));
             case PeerMessage.ClusterService service -> new byte[] {(byte) service.code().code()};
-            case PeerMessage.FailoverReply reply -> {
-                JsonWriter out = new JsonWriter();
-                FailoverPayload.writeResult(out, reply.result());
-                yield out.bytesWithNul();
-            }
+            case PeerMessage.FailoverReply reply -> FailoverPayload.result(reply.result());
             case PeerMessage.AddNode add -> nodeInfo(add.info(), aside, pgpoolUp);
             case PeerMessage.NodeInformation information ->
                     nodeInfo(information.info(), aside, pgpoolUp);
             case PeerMessage.IAmLeader beacon ->
-                    json(out -> BeaconPayload.write(out, beacon, aside));
+                    json(out -> NodeInfoPayload.writeBeacon(out, beacon, aside));
             case PeerMessage.PoolConfigData data ->
                     json(out -> PoolConfigPayload.write(out, data.config()));
             case PeerMessage.GetBackendStatus _ -> json(BackendStatusPayload::writeRequest);
@@ -219,7 +214,7 @@ public final class PeerMessageCodec {
         return switch (type) {
             case ADD_NODE -> new PeerMessage.AddNode(NodeInfoPayload.read(root));
             case NODE_INFO -> new PeerMessage.NodeInformation(NodeInfoPayload.read(root));
-            case IAM_COORDINATOR -> BeaconPayload.read(root);
+            case IAM_COORDINATOR -> NodeInfoPayload.readBeacon(root);
             case POOL_CONFIG_DATA -> new PeerMessage.PoolConfigData(PoolConfigPayload.read(root));
             case GET_LEADER_DATA -> {
                 BackendStatusPayload.checkRequest(root);
