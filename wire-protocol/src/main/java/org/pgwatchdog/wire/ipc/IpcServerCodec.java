@@ -13,6 +13,7 @@ import org.pgwatchdog.wire.json.JsonWriter;
 import org.pgwatchdog.wire.payload.BackendStatusPayload;
 import org.pgwatchdog.wire.payload.ClusterCommandPayload;
 import org.pgwatchdog.wire.payload.FailoverPayload;
+import org.pgwatchdog.wire.payload.NodeListPayload;
 
 /// The server's side of the local command socket: decodes requests and encodes replies (protocol v4, chapter 16; native
 /// `process_IPC_command`). Does not authenticate: check requests with [IpcAuthentication] before. Immutable; any

@@ -83,11 +83,7 @@ public final class LegacyHeartbeatCodec {
 
     private static LegacyHeartbeat fields(byte[] datagram) {
         ByteBuffer buffer = ByteBuffer.wrap(datagram);
-        int code = buffer.getInt(STATUS);
-        LegacyStatus status =
-                LegacyStatus.fromCode(code)
-                        .orElseThrow(() ->
-                                new ProtocolException("status " + code + " is not within 1..4"));
+        LegacyStatus status = LegacyLayout.status(buffer, STATUS);
         return new LegacyHeartbeat(
                 LegacyLayout.text(datagram, 0, LegacyLayout.TEXT_SIZE, "host name"),
                 buffer.getInt(PORT),

@@ -3,6 +3,7 @@ package org.pgwatchdog.wire.legacy;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import org.pgwatchdog.core.legacy.message.LegacyStatus;
 import org.pgwatchdog.core.legacy.message.WallTime;
 import org.pgwatchdog.wire.ProtocolException;
 
@@ -67,6 +68,12 @@ final class LegacyLayout {
 
     static long number(ByteBuffer buffer, int offset) {
         return Integer.toUnsignedLong(buffer.getInt(offset));
+    }
+
+    static LegacyStatus status(ByteBuffer buffer, int offset) {
+        int code = buffer.getInt(offset);
+        return LegacyStatus.fromCode(code)
+                .orElseThrow(() -> new ProtocolException("status " + code + " is not within 1..4"));
     }
 
     static WallTime time(ByteBuffer buffer, int secondsOffset) {

@@ -196,11 +196,7 @@ public final class LegacyPacketCodec {
 
     private static NodeRecord record(byte[] packet) {
         ByteBuffer buffer = ByteBuffer.wrap(packet);
-        int code = buffer.getInt(LegacyLayout.STATUS);
-        LegacyStatus status =
-                LegacyStatus.fromCode(code)
-                        .orElseThrow(() ->
-                                new ProtocolException("status " + code + " is not within 1..4"));
+        LegacyStatus status = LegacyLayout.status(buffer, LegacyLayout.STATUS);
         MemberIdentity identity =
                 new MemberIdentity(
                         LegacyLayout.text(

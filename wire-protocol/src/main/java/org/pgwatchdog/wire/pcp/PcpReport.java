@@ -1,6 +1,7 @@
 package org.pgwatchdog.wire.pcp;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.wire.ProtocolException;
@@ -59,18 +60,10 @@ public record PcpReport(String severity, String message, Optional<String> detail
 
     byte[] bytes() {
         List<String> fields =
-                detail.isPresent()
-                        ? List.of(
-                                field('S', severity),
-                                "C" + CODE,
-                                field('M', readable(message)),
-                                field('D', detail.get()),
-                                "")
-                        : List.of(
-                                field('S', severity),
-                                "C" + CODE,
-                                field('M', readable(message)),
-                                "");
+                new ArrayList<>(
+                        List.of(field('S', severity), "C" + CODE, field('M', readable(message))));
+        detail.ifPresent(text -> fields.add(field('D', text)));
+        fields.add("");
         return PcpTexts.write(fields);
     }
 

@@ -7,20 +7,17 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.pgwatchdog.core.message.IpcReply;
 import org.pgwatchdog.core.model.ClusterSnapshot;
-import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.wire.ProtocolException;
 import org.pgwatchdog.wire.ProtocolLimits;
-import org.pgwatchdog.wire.ipc.IpcServerCodec;
 import org.pgwatchdog.wire.json.JsonWriter;
+import org.pgwatchdog.wire.payload.NodeListPayload;
 
 /// The server's side: decodes requests and encodes answers (native `pcp_process_command`). Immutable; any thread.
 ///
 /// @param layout the form that the tools in use understand; their requests do not show the release, except one for all
 ///     nodes, which exists since 4.3
 public record PcpServerCodec(PcpNode.Layout layout) {
-    private static final IpcServerCodec WATCHDOG = new IpcServerCodec();
-    private static final String NO_LEADER = "Not Set";
 
     // The status of a node as the tools of 3.3 and 3.4 know it (native `WD_STATUS`).
     private static final int OLD_INIT = 1;
@@ -68,34 +65,23 @@ public record PcpServerCodec(PcpNode.Layout layout) {
         return switch (answer) {
             case PcpAnswer.Salt(byte[] bytes) -> List.of(new PcpFrame(type, bytes));
             case PcpAnswer.LoggedIn _ -> List.of(texts(type, PcpAnswerReader.AUTHENTICATED));
-            case PcpAnswer.NodeCount(int count) ->
-                    List.of(texts(type, PcpAnswerReader.COMPLETE, Integer.toString(count)));
+            case PcpAnswer.NodeCount(int count) -> complete(type, List.of(Integer.toString(count)));
             case PcpAnswer.Nodes(List<PcpNode> nodes) ->
                     isForOneNode(asked) && !layout.hasLists()
-                            ? List.of(
-                                    record(
-                                            type,
-                                            PcpAnswerReader.COMPLETE,
-                                            nodes.getFirst().write(layout)))
+                            ? complete(type, nodes.getFirst().write(layout))
                             : nodes(type, nodes);
             case PcpAnswer.HealthStatistics(PcpHealthStatistics statistics) ->
-                    List.of(record(type, PcpAnswerReader.COMPLETE, statistics.write()));
-            case PcpAnswer.Watchdog(String json) ->
-                    List.of(texts(type, PcpAnswerReader.COMPLETE, json));
-            case PcpAnswer.WatchdogNode(
-                            String host,
-                            int pgpoolPort,
-                            int watchdogPort,
-                            int status) ->
-                    List.of(
-                            texts(
-                                    type,
-                                    PcpAnswerReader.COMPLETE,
-                                    host,
-                                    Integer.toString(pgpoolPort),
-                                    Integer.toString(watchdogPort),
-                                    Integer.toString(status)));
-            case PcpAnswer.Accepted _ -> List.of(texts(type, PcpAnswerReader.COMPLETE));
+                    complete(type, statistics.write());
+            case PcpAnswer.Watchdog(String json) -> complete(type, List.of(json));
+            case PcpAnswer.WatchdogNode node ->
+                    complete(
+                            type,
+                            List.of(
+                                    node.host(),
+                                    Integer.toString(node.pgpoolPort()),
+                                    Integer.toString(node.watchdogPort()),
+                                    Integer.toString(node.status())));
+            case PcpAnswer.Accepted _ -> complete(type, List.of());
             case PcpAnswer.Failure(PcpReport report) -> List.of(failure(asked, report));
             case PcpAnswer.Clients _, PcpAnswer.Parameters _ ->
                     throw new IllegalArgumentException("never answered: " + answer);
@@ -164,25 +150,21 @@ public record PcpServerCodec(PcpNode.Layout layout) {
 
     /// Adds the old names of the leader's keys for the tools of 3.5 to 4.1. All tools skip unknown keys.
     private static PcpAnswer withOldNames(ClusterSnapshot cluster, PcpAnswer.Watchdog modern) {
-        Optional<NodeSnapshot> leader = cluster.leader().map(NodeId::value).flatMap(cluster::node);
         byte[] old =
-                new JsonWriter()
-                        .field("MasterNodeName", leader.map(NodeSnapshot::name).orElse(NO_LEADER))
-                        .field(
-                                "MasterHostName",
-                                leader.map(node -> node.address().host()).orElse(NO_LEADER))
+                NodeListPayload.writeLeader(
+                                new JsonWriter(), cluster, "MasterNodeName", "MasterHostName")
                         .bytes();
         String head = new String(old, 0, old.length - 1, StandardCharsets.UTF_8);
         return new PcpAnswer.Watchdog(head + "," + modern.json().substring(1));
     }
 
     /// The watchdog cluster in the form of the native PCP process: the watchdog's answer to its local clients,
-    /// unchanged ([IpcServerCodec]).
+    /// unchanged ([NodeListPayload]).
     ///
     /// @param id the requested node; an unknown one gives a placeholder, not an error
     public static PcpAnswer.Watchdog watchdog(ClusterSnapshot cluster, OptionalInt id) {
         Optional<Integer> only = id.isPresent() ? Optional.of(id.getAsInt()) : Optional.empty();
-        byte[] json = WATCHDOG.encode(new IpcReply.Nodes(cluster, only)).orElseThrow().payload();
+        byte[] json = NodeListPayload.bytes(new IpcReply.Nodes(cluster, only));
         return new PcpAnswer.Watchdog(new String(json, 0, json.length - 1, StandardCharsets.UTF_8));
     }
 
@@ -254,6 +236,11 @@ public record PcpServerCodec(PcpNode.Layout layout) {
         }
         frames.add(texts(type, PcpAnswerReader.COMPLETE));
         return frames;
+    }
+
+    /// An answer of one packet.
+    private static List<PcpFrame> complete(char type, List<String> values) {
+        return List.of(record(type, PcpAnswerReader.COMPLETE, values));
     }
 
     private static PcpFrame record(char type, String kind, List<String> values) {

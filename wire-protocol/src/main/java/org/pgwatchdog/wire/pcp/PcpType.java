@@ -66,24 +66,7 @@ final class PcpType {
         return switch (request) {
             case PcpRequest.Promote _ -> 'd';
             case PcpRequest.Recover _ -> 'c';
-            case PcpRequest.Salt _,
-                    PcpRequest.Login _,
-                    PcpRequest.CountNodes _,
-                    PcpRequest.GetNodes _,
-                    PcpRequest.CountClients _,
-                    PcpRequest.ListParameters _,
-                    PcpRequest.GetHealthStatistics _,
-                    PcpRequest.GetWatchdog _,
-                    PcpRequest.Attach _,
-                    PcpRequest.Detach _,
-                    PcpRequest.Stop _,
-                    PcpRequest.Reload _,
-                    PcpRequest.RotateLog _,
-                    PcpRequest.End _,
-                    PcpRequest.NotServed _,
-                    PcpRequest.Malformed _,
-                    PcpRequest.Unknown _ ->
-                    lowerCase(of(request));
+            default -> lowerCase(of(request));
         };
     }
 

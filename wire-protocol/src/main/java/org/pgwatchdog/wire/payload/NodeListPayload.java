@@ -1,4 +1,4 @@
-package org.pgwatchdog.wire.ipc;
+package org.pgwatchdog.wire.payload;
 
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +10,7 @@ import org.pgwatchdog.wire.json.JsonWriter;
 
 /// Writes the node list as 4.3 and later do, with `LifecheckStarted` of the branch after 4.7 as the
 /// last key of each node (protocol v4, 16.6; native `get_node_list_json`, `add_nodeinfo_to_json`).
-final class NodeListPayload {
+public final class NodeListPayload {
     /// The name of the leader if there is none, with a blank.
     private static final String NO_LEADER = "Not Set";
 
@@ -19,9 +19,8 @@ final class NodeListPayload {
 
     private NodeListPayload() {}
 
-    static byte[] bytes(IpcReply.Nodes reply) {
+    public static byte[] bytes(IpcReply.Nodes reply) {
         ClusterSnapshot cluster = reply.cluster();
-        Optional<NodeSnapshot> leader = cluster.leader().map(NodeId::value).flatMap(cluster::node);
         List<NodeSnapshot> nodes =
                 reply.only()
                         .map(id -> cluster.node(id).map(List::of).orElse(List.of()))
@@ -32,11 +31,8 @@ final class NodeListPayload {
                 .field("NodesRequireForQuorum", cluster.votesRequired())
                 .field("QuorumStatus", cluster.quorum().code())
                 .field("AliveNodeCount", cluster.standbyCount())
-                .field("Escalated", cluster.escalated())
-                .field("LeaderNodeName", leader.map(NodeSnapshot::name).orElse(NO_LEADER))
-                .field(
-                        "LeaderHostName",
-                        leader.map(node -> node.address().host()).orElse(NO_LEADER))
+                .field("Escalated", cluster.escalated());
+        writeLeader(out, cluster, "LeaderNodeName", "LeaderHostName")
                 .field("NodeCount", Math.max(1, nodes.size()))
                 .beginArray("WatchdogNodes");
         if (nodes.isEmpty()) {
@@ -44,6 +40,14 @@ final class NodeListPayload {
         }
         nodes.forEach(node -> write(out, node));
         return out.end().bytesWithNul();
+    }
+
+    /// Writes the leader's name and host under these keys.
+    public static JsonWriter writeLeader(
+            JsonWriter out, ClusterSnapshot cluster, String nameKey, String hostKey) {
+        Optional<NodeSnapshot> leader = cluster.leader().map(NodeId::value).flatMap(cluster::node);
+        return out.field(nameKey, leader.map(NodeSnapshot::name).orElse(NO_LEADER))
+                .field(hostKey, leader.map(node -> node.address().host()).orElse(NO_LEADER));
     }
 
     private static void write(JsonWriter out, NodeSnapshot node) {
