@@ -139,7 +139,4 @@ final class HeartbeatWatch implements Watch {
             pausedUntil = now.plus(settings.heartbeat().keepalive());
         }
     }
-
-    @Override
-    public void close() {}
 }

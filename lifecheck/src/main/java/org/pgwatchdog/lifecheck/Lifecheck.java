@@ -104,7 +104,7 @@ public final class Lifecheck implements AutoCloseable {
 
     private void open() throws IOException {
         MonotonicTime now = time.now();
-        watches.add(new Overdue(probeExecutor));
+        watches.add(probeExecutor);
         // The first watch, because its result decides whether the others may judge nodes.
         if (!settings.trusted().servers().isEmpty()
                 && settings.method() != LifecheckMethod.EXTERNAL) {
@@ -242,21 +242,5 @@ public final class Lifecheck implements AutoCloseable {
         }
         watches.forEach(Watch::close);
         workers.shutdownNow();
-    }
-
-    /// Cancels probes that exceed their time limit.
-    private record Overdue(ProbeExecutor probeExecutor) implements Watch {
-        @Override
-        public MonotonicTime deadline() {
-            return probeExecutor.deadline();
-        }
-
-        @Override
-        public void run(MonotonicTime now) {
-            probeExecutor.expire(now);
-        }
-
-        @Override
-        public void close() {}
     }
 }

@@ -107,7 +107,4 @@ final class LocalPgpoolWatch implements Watch {
                                 judge.apply(outcome.answered() ? answer.get() : none)
                                         .ifPresent(verdicts::reportLocalPgpool));
     }
-
-    @Override
-    public void close() {}
 }

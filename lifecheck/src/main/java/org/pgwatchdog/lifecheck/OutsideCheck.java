@@ -71,19 +71,13 @@ public final class OutsideCheck implements AutoCloseable {
         } catch (InterruptedException | RejectedExecutionException _) {
             watch.close();
         } catch (ExecutionException | TimeoutException _) {
-            if (questions.stream().anyMatch(question -> question.undecided)) {
-                LOG.warn(
-                        "np_targets cannot be asked: {}",
-                        questions.stream().map(Question::text).collect(Collectors.joining(", ")));
-                return;
+            boolean undecided = questions.stream().anyMatch(question -> question.undecided);
+            String all = questions.stream().map(Question::text).collect(Collectors.joining(", "));
+            if (undecided) {
+                LOG.warn("np_targets cannot be asked: {}", all);
+            } else {
+                judge(false, "none of the np_targets answers: " + all);
             }
-            judge(
-                    false,
-                    questions.stream()
-                            .map(Question::text)
-                            .collect(
-                                    Collectors.joining(
-                                            ", ", "none of the np_targets answers: ", "")));
         }
     }
 

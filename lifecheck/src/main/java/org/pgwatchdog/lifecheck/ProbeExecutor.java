@@ -14,7 +14,7 @@ import org.pgwatchdog.lifecheck.probe.ProbeOutcome;
 /// Runs blocking probes on virtual threads, at most one per name, each with a time limit. A probe that exceeds it is
 /// interrupted and counts as failed, and its name remains in use until the probe has really ended. Used on the life
 /// check's thread only.
-final class ProbeExecutor {
+final class ProbeExecutor implements Watch {
     private static final Duration LATE = Duration.ofMillis(250);
 
     private final ExecutorService workers;
@@ -30,7 +30,7 @@ final class ProbeExecutor {
 
     /// Starts `probe`, unless one with this name is still running. Returns whether it was started.
     ///
-    /// @param limit the time after which [#expire] cancels it
+    /// @param limit the time after which [#run] cancels it
     /// @param then receives the result on the life check's thread, exactly once
     boolean send(
             String name,
@@ -53,7 +53,8 @@ final class ProbeExecutor {
 
     /// Cancels probes that exceed their time limit. If this call is late, the process was not running, and the answers
     /// may already have arrived. The probes then get a short additional time, once.
-    void expire(MonotonicTime now) {
+    @Override
+    public void run(MonotonicTime now) {
         for (Errand errand : out.values()) {
             if (errand.settled || !now.hasReached(errand.deadline)) {
                 continue;
@@ -69,8 +70,8 @@ final class ProbeExecutor {
         }
     }
 
-    /// The time of the next call of [#expire].
-    MonotonicTime deadline() {
+    @Override
+    public MonotonicTime deadline() {
         MonotonicTime earliest = MonotonicTime.NEVER;
         for (Errand errand : out.values()) {
             if (!errand.settled) {

@@ -65,7 +65,4 @@ final class SuspicionWatch implements Watch {
         verdicts.suspicions(detector.check(now));
         latest = detector.suspicions(now);
     }
-
-    @Override
-    public void close() {}
 }

@@ -88,9 +88,6 @@ final class TrustedServerWatch implements Watch {
         verdicts.networkDown(detector.isUnreachable());
     }
 
-    @Override
-    public void close() {}
-
     /// One check of all servers.
     private static final class Round {
         private int open;

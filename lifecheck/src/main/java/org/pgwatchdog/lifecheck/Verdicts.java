@@ -39,25 +39,20 @@ final class Verdicts {
     }
 
     void report(LifecheckVerdict verdict) {
-        LifecheckStatus status =
-                switch (verdict) {
-                    case LifecheckVerdict.Dead _ -> LifecheckStatus.DEAD;
-                    case LifecheckVerdict.Alive _ -> LifecheckStatus.ALIVE;
-                };
+        LifecheckStatus status = isAlive(verdict) ? LifecheckStatus.ALIVE : LifecheckStatus.DEAD;
         guarded(() -> listener.verdict(verdict.node(), status, verdict.reason()));
     }
 
     void reportLocalPgpool(LifecheckVerdict verdict) {
-        boolean alive =
-                switch (verdict) {
-                    case LifecheckVerdict.Dead _ -> false;
-                    case LifecheckVerdict.Alive _ -> true;
-                };
-        guarded(() -> listener.localPgpool(alive, verdict.reason()));
+        guarded(() -> listener.localPgpool(isAlive(verdict), verdict.reason()));
     }
 
     void suspicions(Collection<Suspicion> changes) {
         changes.forEach(change -> guarded(() -> listener.suspicion(change)));
+    }
+
+    private static boolean isAlive(LifecheckVerdict verdict) {
+        return verdict instanceof LifecheckVerdict.Alive;
     }
 
     private static void guarded(Runnable call) {

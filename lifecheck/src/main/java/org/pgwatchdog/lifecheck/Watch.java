@@ -21,5 +21,5 @@ interface Watch extends AutoCloseable {
     default void heardOnLink(NodeId node, MonotonicTime at) {}
 
     @Override
-    void close();
+    default void close() {}
 }

@@ -75,7 +75,7 @@ class ProbeExecutorTest {
     /// What the life check's thread does in one round.
     private boolean turn() {
         loop.turn(null);
-        executor.expire(TimeSource.system().now());
+        executor.run(TimeSource.system().now());
         return true;
     }
 

@@ -2,6 +2,7 @@ package org.pgwatchdog.lifecheck.probe;
 
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
 /// Counts of heartbeat datagrams since the start, for metrics. Thread-safe.
@@ -51,11 +52,7 @@ public final class HeartbeatCounters {
     }
 
     private LongAdder adder(RejectReason reason) {
-        LongAdder adder = rejected.get(reason);
-        if (adder == null) {
-            throw new IllegalStateException("no counter for " + reason);
-        }
-        return adder;
+        return Objects.requireNonNull(rejected.get(reason));
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.lifecheck.TrustedServerSettings;
 import org.pgwatchdog.session.HostNames;
 import org.pgwatchdog.session.ServerAddresses;
@@ -66,18 +67,17 @@ public final class PingProbe {
 
     private ProbeOutcome run(String template, String host) {
         String place = HostNames.nameOrLastAddress(host, timeout);
-        long end = System.nanoTime() + timeout.toNanos();
+        var time = new TimeLimit(timeout);
         ProbeOutcome first = ShellCommand.run(ShellCommand.expand(template, place), timeout);
         if (first instanceof ProbeOutcome.Answered) {
             return first;
         }
         for (String address : addresses(host)) {
-            Duration left = Duration.ofNanos(end - System.nanoTime());
-            if (left.isNegative()) {
+            if (time.spent()) {
                 break;
             }
             if (!address.equals(place)
-                    && ShellCommand.run(ShellCommand.expand(template, address), left)
+                    && ShellCommand.run(ShellCommand.expand(template, address), time.remaining())
                             instanceof ProbeOutcome.Answered answered) {
                 return answered;
             }
