@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -129,40 +128,26 @@ public final class PrimaryFence implements AutoCloseable {
         }
     }
 
-    /// Lets all primaries run until then. A renewal costs about a microsecond.
-    ///
-    /// @param untilNanos on the clock of [System#nanoTime]
-    public void permit(long untilNanos) {
-        allow(_ -> true);
-        permit.renew(untilNanos);
-    }
-
     /// Lets these servers accept writes as primaries until then, and no others. One that does not run now and is not among
-    /// them will start as a standby.
+    /// them will start as a standby. A renewal costs about a microsecond.
     ///
     /// @param backends their numbers
     /// @param untilNanos on the clock of [System#nanoTime]
     public void permit(Collection<Integer> backends, long untilNanos) {
-        allow(backends::contains);
+        allow(backends);
         permit.renew(untilNanos);
-    }
-
-    /// Lets all primaries run until the next permit.
-    public void permitAlways() {
-        allow(_ -> true);
-        permit.set(Permit.ALWAYS);
     }
 
     /// Lets these servers accept writes as primaries until the next permit, and no others.
     public void permitAlways(Collection<Integer> backends) {
-        allow(backends::contains);
+        allow(backends);
         permit.set(Permit.ALWAYS);
     }
 
-    private void allow(IntPredicate isAllowed) {
+    private void allow(Collection<Integer> backends) {
         boolean changed = false;
         for (FencedServer server : servers) {
-            changed |= server.allow(isAllowed.test(server.backend()));
+            changed |= server.allow(backends.contains(server.backend()));
         }
         if (changed) {
             alarm.wake();

@@ -63,7 +63,7 @@ class PrimaryFenceTest {
 
     @AfterEach
     void end() throws Exception {
-        fence.permitAlways();
+        fence.permitAlways(Set.of(1));
         fence.close();
         server.close();
     }
@@ -78,7 +78,7 @@ class PrimaryFenceTest {
         Thread.sleep(1000);
 
         long end = System.nanoTime() + 300_000_000;
-        fence.permit(end);
+        fence.permit(Set.of(1), end);
         Thread.sleep(600);
         assertThat(running()).isEmpty();
         long late = last.get() - end;
@@ -86,7 +86,7 @@ class PrimaryFenceTest {
         // Fifty threads here compete for the processors to see their answers.
         assertThat(late).isLessThan(Duration.ofMillis(200).toNanos());
 
-        fence.permit(System.nanoTime() + Duration.ofMinutes(1).toNanos());
+        fence.permit(Set.of(1), System.nanoTime() + Duration.ofMinutes(1).toNanos());
         await().atMost(2, TimeUnit.SECONDS).until(() -> last.get() > end + 600_000_000);
         for (Thread writer : writers) {
             writer.interrupt();
@@ -107,7 +107,7 @@ class PrimaryFenceTest {
 
     @Test
     void aSuspendedPrimaryIsEndedAndStartsAsAStandby() throws Exception {
-        fence.permit(System.nanoTime());
+        fence.permit(Set.of(1), System.nanoTime());
         await().pollInterval(10, MILLISECONDS).until(() -> running().isEmpty());
 
         assertThat(fence.end(1, false)).isEqualTo(new Outcome.Stopped());
@@ -138,7 +138,7 @@ class PrimaryFenceTest {
 
     @Test
     void aSuspendedPrimaryThatSomebodyStopsEndsAndIsHeldBackUntilItMayResume() throws Exception {
-        fence.permit(System.nanoTime());
+        fence.permit(Set.of(1), System.nanoTime());
         await().pollInterval(10, MILLISECONDS).until(() -> running().isEmpty());
 
         server.stop("fast");
@@ -150,7 +150,7 @@ class PrimaryFenceTest {
         assertThat(heldBack.get().get(1).timeline()).isEqualTo(1);
         assertThat(fence.resumeAsPrimary(1)).contains("this host has no permit now");
 
-        fence.permit(System.nanoTime() + Duration.ofMinutes(1).toNanos());
+        fence.permit(Set.of(1), System.nanoTime() + Duration.ofMinutes(1).toNanos());
         assertThat(fence.resumeAsPrimary(1)).isEmpty();
 
         server.execute("INSERT INTO written VALUES (2)");
@@ -159,12 +159,12 @@ class PrimaryFenceTest {
 
     @Test
     void onlyAPrimaryWithoutAGapInItsPermitsMayStartAsOne() throws Exception {
-        fence.permitAlways();
+        fence.permitAlways(Set.of(1));
         await().until(() -> listed().startsWith("primary "));
         server.stop("fast");
 
-        fence.permit(System.nanoTime());
-        fence.permitAlways();
+        fence.permit(Set.of(1), System.nanoTime());
+        fence.permitAlways(Set.of(1));
 
         await().until(() -> listed().startsWith("former "));
         server.restart();
@@ -195,7 +195,7 @@ class PrimaryFenceTest {
 
     @Test
     void theProcessesOfAPostmasterThatDiedWhileSuspendedAreEnded() throws Exception {
-        fence.permit(System.nanoTime());
+        fence.permit(Set.of(1), System.nanoTime());
         await().pollInterval(10, MILLISECONDS).until(() -> running().isEmpty());
 
         server.kill();
@@ -213,7 +213,7 @@ class PrimaryFenceTest {
                                 List.of(new PrimaryFence.Server(2, standby.dataDirectory())),
                                 other,
                                 _ -> {})) {
-            beside.permitAlways();
+            beside.permitAlways(Set.of(2));
             long first = await().until(() -> standby.number(receiver), pid -> pid > 0);
 
             await().until(() -> {
