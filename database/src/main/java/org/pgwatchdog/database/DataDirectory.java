@@ -70,6 +70,11 @@ public record DataDirectory(Path path) {
         return postmaster.isEmpty() ? Role.STOPPED : role(postmaster.get());
     }
 
+    /// Whether a process of it runs.
+    boolean runs() throws IOException {
+        return role() != Role.STOPPED;
+    }
+
     /// What the server of that process does. PostgreSQL removes the two files at the end of a promotion, before it accepts
     /// the first write. It reads them only when it starts: if somebody has made one since, it goes on as it was.
     Role role(Postmaster postmaster) throws IOException {
@@ -165,23 +170,24 @@ public record DataDirectory(Path path) {
     /// That process, if its working directory is the data directory, as every process of PostgreSQL has it.
     private Optional<Postmaster> running(long pid) throws IOException {
         long started = ProcessStat.started(pid);
-        if (started == 0) {
-            return Optional.empty();
-        }
+        return started != 0 && worksHere(pid)
+                ? Optional.of(new Postmaster(pid, started))
+                : Optional.empty();
+    }
+
+    private boolean worksHere(long pid) throws IOException {
         try {
-            return Files.isSameFile(Path.of("/proc", Long.toString(pid), "cwd"), path)
-                    ? Optional.of(new Postmaster(pid, started))
-                    : Optional.empty();
+            return Files.isSameFile(ProcessStat.file(pid, "cwd"), path);
         } catch (NoSuchFileException _) {
-            return Optional.empty();
+            return false;
         } catch (AccessDeniedException _) {
             // Another user's, or a PostgreSQL with more rights than this process.
-            return isPostgres(pid) ? Optional.of(new Postmaster(pid, started)) : Optional.empty();
+            return isPostgres(pid);
         }
     }
 
     private static boolean isPostgres(long pid) throws IOException {
-        Path words = Path.of("/proc", Long.toString(pid), "cmdline");
+        Path words = ProcessStat.file(pid, "cmdline");
         String program = Files.readString(words, StandardCharsets.ISO_8859_1).split("\0", 2)[0];
         return program.endsWith("postgres") || program.endsWith("postmaster");
     }

@@ -2,12 +2,11 @@ package org.pgwatchdog.database;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.pgwatchdog.command.time.Waits;
 
@@ -19,14 +18,14 @@ final class Limited {
 
     /// Does something with files in a thread of its own, which stays behind if the disk does not answer.
     static <T> T files(Duration limit, Callable<T> work) throws IOException {
-        Future<T> task = begin(work);
-        if (!ends(task, limit)) {
+        Optional<T> result = answer(begin(work), limit);
+        if (result.isEmpty()) {
             throw new IOException(
                     Thread.currentThread().isInterrupted()
                             ? "interrupted"
                             : "the disk did not answer within " + limit.toSeconds() + " s");
         }
-        return task.resultNow();
+        return result.get();
     }
 
     /// Begins such work.
@@ -38,16 +37,10 @@ final class Limited {
 
     /// Waits for such work.
     ///
-    /// @return false if it is late, or this thread is interrupted
-    static boolean ends(Future<?> task, Duration limit) throws IOException {
+    /// @return empty if it is late, or this thread is interrupted
+    static <T> Optional<T> answer(Future<T> task, Duration limit) throws IOException {
         try {
-            task.get(limit.toMillis(), TimeUnit.MILLISECONDS);
-            return true;
-        } catch (TimeoutException _) {
-            return false;
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return false;
+            return Waits.answer(task, limit);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException cause
                     ? cause

@@ -70,14 +70,12 @@ public final class LocalServer {
     /// @throws IOException if the files cannot be read, or if the disk has not answered for a long time
     public Optional<Condition> condition() throws IOException {
         Reading now = reading();
-        if (Limited.ends(now.task(), DISK_SLOW)) {
-            return Optional.of(now.task().resultNow());
-        }
-        if (System.nanoTime() - now.begun() > DISK_MAX.toNanos()) {
+        Optional<Condition> condition = Limited.answer(now.task(), DISK_SLOW);
+        if (condition.isEmpty() && System.nanoTime() - now.begun() > DISK_MAX.toNanos()) {
             throw new IOException(
                     "the disk has not answered for more than " + DISK_MAX.toSeconds() + " s");
         }
-        return Optional.empty();
+        return condition;
     }
 
     /// A disk that hangs keeps one thread, not one for each look.
@@ -91,7 +89,7 @@ public final class LocalServer {
     /// Whether a process of it runs; false if that cannot be found out.
     public boolean runs() {
         try {
-            return data.role() != DataDirectory.Role.STOPPED;
+            return data.runs();
         } catch (IOException _) {
             return false;
         }
@@ -144,7 +142,7 @@ public final class LocalServer {
     ///
     /// @param mayResume whether it is the primary still, so that `primary_fencing` may make it one again
     public void start(boolean mayResume) throws IOException {
-        if (data.role() != DataDirectory.Role.STOPPED) {
+        if (data.runs()) {
             return;
         }
         if (mayResume) {
@@ -154,7 +152,7 @@ public final class LocalServer {
         }
         long logged = log.length();
         CommandOutcome outcome = PostgresPrograms.of(data).start(log.target(), START_MAX);
-        if (data.role() == DataDirectory.Role.STOPPED) {
+        if (!data.runs()) {
             throw new IOException(
                     log.lastError(logged).orElseGet(() -> PostgresPrograms.complaint(outcome)));
         }
@@ -166,9 +164,9 @@ public final class LocalServer {
             return;
         }
         data.markStandby();
-        if (data.role() != DataDirectory.Role.STOPPED) {
+        if (data.runs()) {
             CommandOutcome outcome = PostgresPrograms.of(data).stop(STOP_MAX);
-            if (data.role() != DataDirectory.Role.STOPPED) {
+            if (data.runs()) {
                 throw new IOException(
                         "PostgreSQL has not shut down: " + PostgresPrograms.complaint(outcome));
             }
@@ -273,7 +271,7 @@ public final class LocalServer {
         if (!stillWanted.getAsBoolean()) {
             throw new IOException("the primary has changed during the copy");
         }
-        if (data.role() != DataDirectory.Role.STOPPED) {
+        if (data.runs()) {
             stop();
         }
         Optional<Path> old = copy.install();

@@ -16,7 +16,7 @@ final class Obstacle {
         return files.isPresent() ? files : data.postmaster().flatMap(Obstacle::ofProcess);
     }
 
-    static Optional<String> ofFiles(DataDirectory data) throws IOException {
+    private static Optional<String> ofFiles(DataDirectory data) throws IOException {
         int version = data.version();
         return version < DataDirectory.VERSION_MIN
                 ? Optional.of(
@@ -28,7 +28,7 @@ final class Obstacle {
                 : Optional.empty();
     }
 
-    static Optional<String> ofProcess(Postmaster postmaster) {
+    private static Optional<String> ofProcess(Postmaster postmaster) {
         return new SystemCalls(0).kill(postmaster.pid(), 0) == SystemCalls.EPERM
                 ? Optional.of(
                         "PostgreSQL belongs to another user than pgwatchdog, which may not signal it ("

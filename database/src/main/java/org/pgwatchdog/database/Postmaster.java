@@ -16,7 +16,7 @@ final class Postmaster {
     Postmaster(long pid, long started) {
         this.pid = pid;
         this.started = started;
-        this.file = Path.of("/proc", Long.toString(pid), "stat");
+        this.file = ProcessStat.file(pid, "stat");
         this.stat = SystemCalls.name(file.toString());
         this.children = SystemCalls.name("/proc/" + pid + "/task/" + pid + "/children");
     }

@@ -11,6 +11,11 @@ final class ProcessStat {
 
     private ProcessStat() {}
 
+    /// A file of a process in `/proc`.
+    static Path file(long pid, String name) {
+        return Path.of("/proc", Long.toString(pid), name);
+    }
+
     /// The state as in `ps`: `R` running, `S` sleeping, `T` stopped, `Z` ended …
     static char state(byte[] text, int length) {
         int index = afterName(text, length);
@@ -31,7 +36,7 @@ final class ProcessStat {
     /// When the process was started; 0 if there is none.
     static long started(long pid) {
         try {
-            byte[] text = Files.readAllBytes(Path.of("/proc", Long.toString(pid), "stat"));
+            byte[] text = Files.readAllBytes(file(pid, "stat"));
             return started(text, text.length);
         } catch (IOException _) {
             return 0;

@@ -52,7 +52,7 @@ final class Promotion {
     private void start() throws IOException {
         PostgresPrograms programs = PostgresPrograms.of(data);
         for (int count = 0; count < STARTS_MAX; count++) {
-            if (data.role() != DataDirectory.Role.STOPPED) {
+            if (data.runs()) {
                 return;
             }
             if (count > 0) {

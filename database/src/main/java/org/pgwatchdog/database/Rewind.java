@@ -49,7 +49,7 @@ record Rewind(DataDirectory data, Path unfinished) {
             Files.delete(unfinished);
         }
         String _ = PostgresPrograms.printed(PROGRAM, outcome);
-        if (outcome.printed().contains(BEGINNING) && data.role() != DataDirectory.Role.STOPPED) {
+        if (outcome.printed().contains(BEGINNING) && data.runs()) {
             throw new IOException("PostgreSQL was started while pg_rewind changed its files");
         }
         boolean _ = HostFiles.write(data, data.path(), upstream);

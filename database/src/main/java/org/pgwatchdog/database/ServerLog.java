@@ -31,9 +31,7 @@ final class ServerLog {
     /// The file to which this process prints; empty if it prints to none.
     static Optional<Path> of(Postmaster postmaster) {
         try {
-            Path file =
-                    Files.readSymbolicLink(
-                            Path.of("/proc", Long.toString(postmaster.pid()), "fd", "2"));
+            Path file = Files.readSymbolicLink(ProcessStat.file(postmaster.pid(), "fd/2"));
             return Optional.of(file).filter(Files::isRegularFile);
         } catch (IOException _) {
             return Optional.empty();

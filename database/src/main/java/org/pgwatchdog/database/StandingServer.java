@@ -15,7 +15,7 @@ final class StandingServer {
 
     /// Whether a signal to shut down waits for the suspended postmaster.
     static boolean isToStop(Postmaster postmaster) throws IOException {
-        Path status = process(postmaster.pid()).resolve("status");
+        Path status = ProcessStat.file(postmaster.pid(), "status");
         return Files.readAllLines(status, StandardCharsets.ISO_8859_1).stream()
                 .filter(line -> line.startsWith("SigPnd:") || line.startsWith("ShdPnd:"))
                 .map(line -> line.substring(line.indexOf(':') + 1).strip())
@@ -25,14 +25,9 @@ final class StandingServer {
     /// Whether a child of the postmaster has not ended yet. An ended one stays in the list until the postmaster has noticed,
     /// which a suspended one does not.
     static boolean hasChildren(Postmaster postmaster) {
-        String pid = Long.toString(postmaster.pid());
+        long pid = postmaster.pid();
         try {
-            String children =
-                    Files.readString(
-                            process(postmaster.pid())
-                                    .resolve("task")
-                                    .resolve(pid)
-                                    .resolve("children"));
+            String children = Files.readString(ProcessStat.file(pid, "task/" + pid + "/children"));
             return Arrays.stream(children.split(" "))
                     .filter(child -> !child.isBlank())
                     .anyMatch(child -> state(Long.parseLong(child)) != 'Z');
@@ -51,7 +46,7 @@ final class StandingServer {
 
     private static boolean isStray(long pid, DataDirectory data) {
         try {
-            return state(pid) == 'T' && Files.isSameFile(process(pid).resolve("cwd"), data.path());
+            return state(pid) == 'T' && Files.isSameFile(ProcessStat.file(pid, "cwd"), data.path());
         } catch (IOException _) {
             return false;
         }
@@ -59,14 +54,10 @@ final class StandingServer {
 
     private static char state(long pid) {
         try {
-            byte[] stat = Files.readAllBytes(process(pid).resolve("stat"));
+            byte[] stat = Files.readAllBytes(ProcessStat.file(pid, "stat"));
             return ProcessStat.state(stat, stat.length);
         } catch (IOException _) {
             return 'Z';
         }
-    }
-
-    private static Path process(long pid) {
-        return Path.of("/proc", Long.toString(pid));
     }
 }

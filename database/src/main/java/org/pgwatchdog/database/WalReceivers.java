@@ -26,7 +26,7 @@ final class WalReceivers {
 
     private static String titleOf(ProcessHandle process) {
         try {
-            Path file = Path.of("/proc", Long.toString(process.pid()), "cmdline");
+            Path file = ProcessStat.file(process.pid(), "cmdline");
             return Files.readString(file, StandardCharsets.ISO_8859_1).replace('\0', ' ').strip();
         } catch (IOException _) {
             return ""; // It has ended.
