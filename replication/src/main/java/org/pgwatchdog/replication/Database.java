@@ -216,7 +216,7 @@ final class Database implements AutoCloseable {
         try {
             change.make();
         } catch (IOException | SessionException e) {
-            throw StepFailure.of(String.valueOf(e.getMessage()));
+            throw StepFailure.of(e);
         } finally {
             changing.unlock();
         }
@@ -273,10 +273,9 @@ final class Database implements AutoCloseable {
         if (version < RELOADS && changed) {
             if (local.isEmpty()) {
                 throw new StepFailure(
-                        new Trouble(
-                                Trouble.Code.NOT_STREAMING,
-                                "PostgreSQL 12 takes up its new primary_conninfo only at its next start",
-                                "restart it"));
+                        Trouble.Code.NOT_STREAMING,
+                        "PostgreSQL 12 takes up its new primary_conninfo only at its next start",
+                        "restart it");
             }
             if (local.get().data().role() == DataDirectory.Role.STANDBY) {
                 demote();

@@ -20,7 +20,7 @@ final class Databases implements AutoCloseable {
     private final Map<Integer, Database> direct = new TreeMap<>();
     private final Map<Integer, Keeper> keepers = new TreeMap<>();
     private final Map<Integer, Seen> seen = new ConcurrentHashMap<>();
-    private volatile Report lastPrimary = Report.of(-1, Report.State.UNKNOWN);
+    private volatile Report lastPrimary = Report.unknown(-1);
 
     private record Seen(Report report, long at) {}
 
@@ -69,10 +69,7 @@ final class Databases implements AutoCloseable {
                 (isHere(order.backend()) ? Optional.<Reply>empty() : cluster.send(order))
                         .orElseGet(() -> carryOutHere(order));
         if (reply.succeeded() || order.kind() == Order.Kind.LOOK) {
-            note(
-                    reply.succeeded()
-                            ? reply.report()
-                            : Report.of(order.backend(), Report.State.UNKNOWN));
+            note(reply.succeeded() ? reply.report() : Report.unknown(order.backend()));
         }
         return reply;
     }
@@ -116,6 +113,10 @@ final class Databases implements AutoCloseable {
                 () -> send(order), task -> Thread.ofVirtual().name("order").start(task));
     }
 
+    CompletableFuture<Reply> postLook(int backend) {
+        return post(Order.of(Order.Kind.LOOK, backend));
+    }
+
     /// Asks all at the same time.
     SortedMap<Integer, Report> lookAtAll() {
         return lookAtAll(_ -> false, Duration.ZERO);
@@ -126,7 +127,7 @@ final class Databases implements AutoCloseable {
     /// @param grace how much longer than for the others it waits for those
     SortedMap<Integer, Report> lookAtAll(IntPredicate doubtful, Duration grace) {
         Map<Integer, CompletableFuture<Reply>> replies = new TreeMap<>();
-        direct.keySet().forEach(id -> replies.put(id, post(Order.of(Order.Kind.LOOK, id))));
+        direct.keySet().forEach(id -> replies.put(id, postLook(id)));
         replies.forEach((id, reply) -> {
             if (!doubtful.test(id)) {
                 reply.join();

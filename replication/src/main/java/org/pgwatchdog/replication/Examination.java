@@ -22,13 +22,13 @@ record Examination(Questions questions, Optional<LocalServer> local) {
     Report report() {
         int backend = questions.backend();
         if (local.isEmpty()) {
-            return ask(Report.of(backend, Report.State.UNKNOWN));
+            return ask(Report.unknown(backend));
         }
         Path directory = local.get().data().path();
         try {
             LocalServer.Condition condition = local.get().condition().orElse(null);
             if (condition == null) {
-                return ask(Report.of(backend, Report.State.UNKNOWN));
+                return ask(Report.unknown(backend));
             }
             Report report = ofFiles(condition);
             if (report.is(Report.State.STARTING) || report.is(Report.State.UNKNOWN)) {
@@ -46,7 +46,7 @@ record Examination(Questions questions, Optional<LocalServer> local) {
                     e instanceof FileSystemException
                             ? e.getClass().getSimpleName() + " " + e.getMessage()
                             : e.getMessage();
-            return Report.of(backend, Report.State.UNKNOWN)
+            return Report.unknown(backend)
                     .with(
                             new Trouble(
                                     Trouble.Code.DISK_BROKEN,

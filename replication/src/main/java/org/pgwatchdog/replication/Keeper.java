@@ -128,7 +128,7 @@ final class Keeper implements AutoCloseable {
         Reply source =
                 upkeep.needsPrimary(view, own)
                         ? databases.send(Order.of(Order.Kind.INSPECT, view.primary()))
-                        : Reply.of(Report.of(-1, Report.State.UNKNOWN));
+                        : Reply.of(Report.unknown(-1));
         Upkeep.Step step =
                 upkeep.next(Pace.since(started), view, own, source.report(), source.history());
         publish();

@@ -75,11 +75,10 @@ final class Repairs {
             database.server().start(mayResume);
         } catch (IOException e) {
             throw new StepFailure(
-                    new Trouble(
-                            Trouble.Code.START_FAILED,
-                            "it does not start: " + e.getMessage(),
-                            "see PostgreSQL's log there; if its files are damaged: pgwatchdog database copy "
-                                    + backend));
+                    Trouble.Code.START_FAILED,
+                    "it does not start: " + e.getMessage(),
+                    "see PostgreSQL's log there; if its files are damaged: pgwatchdog database copy "
+                            + backend);
         }
     }
 
@@ -107,12 +106,11 @@ final class Repairs {
             }
         } catch (IOException e) {
             throw new StepFailure(
-                    new Trouble(
-                            Trouble.Code.LOGIN_REFUSED,
-                            "it cannot log in at the primary: " + e.getMessage(),
-                            "correct the password of "
-                                    + plan.user()
-                                    + " (replication_password, pool_passwd) or the primary's pg_hba.conf"));
+                    Trouble.Code.LOGIN_REFUSED,
+                    "it cannot log in at the primary: " + e.getMessage(),
+                    "correct the password of "
+                            + plan.user()
+                            + " (replication_password, pool_passwd) or the primary's pg_hba.conf");
         }
         Reply _ = databases.send(Order.of(Order.Kind.ADMIT, primary, backend)).orThrow();
         return upstream;
@@ -184,7 +182,7 @@ final class Repairs {
                                     backend,
                                     "it has writes that the primary never got, and is left as it is: "
                                             + e.getMessage()))
-                    : StepFailure.of(String.valueOf(e.getMessage()));
+                    : StepFailure.of(e);
         }
         if (!isStillPrimary(basis)) {
             throw StepFailure.of("it is not rewound, because the primary no longer answers");
@@ -195,7 +193,7 @@ final class Repairs {
             if (database.server().isHalfRewound()) {
                 tell(true, "is unusable: " + e.getMessage());
             }
-            throw StepFailure.of(String.valueOf(e.getMessage()));
+            throw StepFailure.of(e);
         }
     }
 
@@ -237,11 +235,10 @@ final class Repairs {
                         });
                     } catch (IOException e) {
                         throw new StepFailure(
-                                new Trouble(
-                                        Trouble.Code.COPY_FAILED,
-                                        "the copy failed, and its files are as they were: "
-                                                + e.getMessage(),
-                                        "correct that, then: pgwatchdog database copy " + backend));
+                                Trouble.Code.COPY_FAILED,
+                                "the copy failed, and its files are as they were: "
+                                        + e.getMessage(),
+                                "correct that, then: pgwatchdog database copy " + backend);
                     } finally {
                         fetching = false;
                     }

@@ -85,10 +85,7 @@ public final class Replication implements AutoCloseable {
 
     /// The one of these standbys that has received most; negative if none answers at once.
     public int furthest(List<Integer> standbys) {
-        return standbys.stream()
-                .map(id -> databases.post(Order.of(Order.Kind.LOOK, id)))
-                .toList()
-                .stream()
+        return standbys.stream().map(databases::postLook).toList().stream()
                 .map(reply ->
                         reply.completeOnTimeout(
                                         Reply.failed(-1, "no answer"),
@@ -275,8 +272,7 @@ public final class Replication implements AutoCloseable {
                                         (_, last) ->
                                                 last != null && !last.isDone()
                                                         ? last
-                                                        : databases.post(
-                                                                Order.of(Order.Kind.LOOK, id))))
+                                                        : databases.postLook(id)))
                         .toArray(CompletableFuture<?>[]::new);
         var _ =
                 CompletableFuture.allOf(asked)
@@ -284,10 +280,7 @@ public final class Replication implements AutoCloseable {
                         .exceptionally(_ -> null)
                         .join();
         return plan.backends().stream()
-                .map(id ->
-                        databases
-                                .recent(id, STALE)
-                                .orElseGet(() -> Report.of(id, Report.State.UNKNOWN)))
+                .map(id -> databases.recent(id, STALE).orElseGet(() -> Report.unknown(id)))
                 .toList();
     }
 

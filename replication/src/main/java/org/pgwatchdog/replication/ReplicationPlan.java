@@ -115,10 +115,9 @@ public record ReplicationPlan(
             return new Upstream(conninfo(standby, source), slot, clear);
         } catch (IOException e) {
             throw new StepFailure(
-                    new Trouble(
-                            Trouble.Code.LOGIN_REFUSED,
-                            String.valueOf(e.getMessage()),
-                            "correct replication_password"));
+                    Trouble.Code.LOGIN_REFUSED,
+                    String.valueOf(e.getMessage()),
+                    "correct replication_password");
         }
     }
 }

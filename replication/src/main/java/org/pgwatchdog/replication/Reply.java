@@ -26,18 +26,11 @@ public record Reply(
     }
 
     static Reply done(int backend, String text) {
-        return new Reply(
-                Trouble.NONE,
-                text,
-                Report.of(backend, Report.State.UNKNOWN),
-                WalHistory.NONE,
-                0,
-                false);
+        return new Reply(Trouble.NONE, text, Report.unknown(backend), WalHistory.NONE, 0, false);
     }
 
     static Reply failed(int backend, Trouble why) {
-        return new Reply(
-                why, "", Report.of(backend, Report.State.UNKNOWN), WalHistory.NONE, 0, false);
+        return new Reply(why, "", Report.unknown(backend), WalHistory.NONE, 0, false);
     }
 
     /// An order that was refused, or that nobody answered.

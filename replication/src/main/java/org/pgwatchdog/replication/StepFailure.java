@@ -14,9 +14,17 @@ final class StepFailure extends Exception {
         this.trouble = trouble;
     }
 
+    StepFailure(Trouble.Code code, String cause, String remedy) {
+        this(new Trouble(code, cause, remedy));
+    }
+
     /// One for which no remedy is known.
     static StepFailure of(String cause) {
-        return new StepFailure(new Trouble(Trouble.Code.STEP_FAILED, cause, ""));
+        return new StepFailure(Trouble.Code.STEP_FAILED, cause, "");
+    }
+
+    static StepFailure of(Exception cause) {
+        return of(String.valueOf(cause.getMessage()));
     }
 
     Trouble trouble() {

@@ -110,6 +110,11 @@ public record Report(
         return new Report(backend, state, "", NOWHERE, Server.UNKNOWN, Trouble.NONE);
     }
 
+    /// A database of which nothing is known.
+    public static Report unknown(int backend) {
+        return of(backend, State.UNKNOWN);
+    }
+
     public Report with(State other) {
         return new Report(backend, other, systemId, position, server, trouble);
     }

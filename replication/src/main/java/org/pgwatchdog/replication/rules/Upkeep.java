@@ -108,7 +108,7 @@ public final class Upkeep {
     public Upkeep(int backend, Means means) {
         this.backend = backend;
         this.means = means;
-        this.last = Report.of(backend, State.UNKNOWN);
+        this.last = Report.unknown(backend);
     }
 
     /// What an operator has to know now.
@@ -161,7 +161,7 @@ public final class Upkeep {
         servedAt = served ? now : servedAt;
         Step step =
                 served && (order == Order.COPY || own.is(State.AWAITS_COPY))
-                        ? copy(view)
+                        ? detachOr(view, Step.COPY)
                         : decide(
                                 view,
                                 own,
@@ -244,10 +244,10 @@ public final class Upkeep {
                             Code.OTHER_DATABASE,
                             backend,
                             "it is another database than the primary, not a copy of it");
-            return view.isAttached(backend) ? Step.DETACH : Step.REST;
+            return detachOr(view, Step.REST);
         }
         if (rival && (own.answers() || own.is(State.STARTING))) {
-            return view.isAttached(backend) ? Step.DETACH : Step.REST;
+            return detachOr(view, Step.REST);
         }
         return switch (own.state()) {
             case PRIMARY -> asPrimary(view, own, source);
@@ -443,7 +443,7 @@ public final class Upkeep {
                             "it has writes that the primary never got, and no pgwatchdog runs on its host",
                             "run there: pgwatchdog database follow " + backend);
         }
-        return view.isAttached(backend) ? Step.DETACH : means.local() ? Step.REWIND : Step.REST;
+        return detachOr(view, means.local() ? Step.REWIND : Step.REST);
     }
 
     /// Only a copy helps.
@@ -452,13 +452,12 @@ public final class Upkeep {
         if (source.isEmpty()) {
             return Step.REST;
         }
-        return means.autoCopy() && means.local()
-                ? copy(view)
-                : view.isAttached(backend) ? Step.DETACH : Step.REST;
+        return detachOr(view, means.autoCopy() && means.local() ? Step.COPY : Step.REST);
     }
 
-    private Step copy(ClusterView view) {
-        return view.isAttached(backend) ? Step.DETACH : Step.COPY;
+    /// That step, but only when no client uses the database any more.
+    private Step detachOr(ClusterView view, Step step) {
+        return view.isAttached(backend) ? Step.DETACH : step;
     }
 
     /// The last step is over.
