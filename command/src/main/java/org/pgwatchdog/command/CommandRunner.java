@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,40 +86,28 @@ public final class CommandRunner {
         return switch (outcome) {
             case CommandOutcome.Exited(int code, _) when code == 0 -> command.name() + " succeeded";
             case CommandOutcome.Exited(int code, _) ->
-                    command.name()
-                            + " failed with exit status "
-                            + code
-                            + meaning(code, command)
-                            + ": '"
-                            + command.text()
-                            + "'"
-                            + quoted(outcome);
+                    failure(
+                            command,
+                            "failed with exit status " + code + meaning(code, command),
+                            outcome);
             case CommandOutcome.TimedOut(var limit, _, var survivors) ->
-                    command.name()
-                            + " did not end within "
-                            + limit.toMillis()
-                            + " ms and was killed"
-                            + spared(survivors)
-                            + ": '"
-                            + command.text()
-                            + "'"
-                            + quoted(outcome);
+                    failure(command, "did not end within " + killed(limit, survivors), outcome);
             case CommandOutcome.Interrupted(var after, _, var survivors) ->
-                    command.name()
-                            + " was cancelled after "
-                            + after.toMillis()
-                            + " ms and was killed"
-                            + spared(survivors)
-                            + ": '"
-                            + command.text()
-                            + "'"
-                            + quoted(outcome);
+                    failure(command, "was cancelled after " + killed(after, survivors), outcome);
             case CommandOutcome.NotStarted(var reason) -> command.name() + ": " + reason;
         };
     }
 
-    private static String spared(List<Long> survivors) {
-        return survivors.isEmpty() ? "" : ", but these processes of it could not be: " + survivors;
+    private static String failure(CommandLine command, String how, CommandOutcome outcome) {
+        String line = outcome.lastLine();
+        String printed = line.isEmpty() ? "" : "; it printed: " + line;
+        return command.name() + " " + how + ": '" + command.text() + "'" + printed;
+    }
+
+    private static String killed(Duration after, List<Long> survivors) {
+        String spared =
+                survivors.isEmpty() ? "" : ", but these processes of it could not be: " + survivors;
+        return after.toMillis() + " ms and was killed" + spared;
     }
 
     private CommandOutcome execute(CommandLine command, Duration limit, long start) {
@@ -168,11 +158,6 @@ public final class CommandRunner {
         };
     }
 
-    private static String quoted(CommandOutcome outcome) {
-        String line = outcome.lastLine();
-        return line.isEmpty() ? "" : "; it printed: " + line;
-    }
-
     private static void log(CommandLine command, CommandOutcome outcome, Duration took) {
         outcome.printedLines().forEach(line -> LOG.info("{} printed: {}", command.name(), line));
         if (outcome.succeeded()) {
@@ -193,7 +178,7 @@ public final class CommandRunner {
             }
             // The signals are sent even if the caller was interrupted.
             boolean interrupted = Thread.interrupted();
-            Duration after = elapsed(start);
+            Duration after = Duration.ofNanos(System.nanoTime() - start);
             Set<Long> survivors = killAll(output);
             drain(output);
             if (interrupted) {
@@ -229,45 +214,31 @@ public final class CommandRunner {
         ///
         /// @return the survivors
         private Set<Long> killAll(CappedOutput output) throws IOException {
-            long start = System.nanoTime();
+            var grace = new TimeLimit(CommandLimits.KILL_GRACE);
+            var whole = new TimeLimit(CommandLimits.KILL_GRACE.plus(CommandLimits.KILL_LIMIT));
             Set<Long> members = tree.members();
-            signal(members, false);
-            while (!members.isEmpty() && elapsed(start).compareTo(CommandLimits.KILL_GRACE) < 0) {
+            signal(members, ProcessHandle::destroy);
+            while (!members.isEmpty() && !grace.spent()) {
                 pause();
                 drain(output);
                 members = tree.members();
             }
-            while (!members.isEmpty()
-                    && elapsed(start)
-                                    .compareTo(
-                                            CommandLimits.KILL_GRACE.plus(CommandLimits.KILL_LIMIT))
-                            < 0) {
-                signal(members, true);
+            while (!members.isEmpty() && !whole.spent()) {
+                signal(members, ProcessHandle::destroyForcibly);
                 pause();
                 members = tree.members();
             }
             return members;
         }
 
-        private static void signal(Set<Long> members, boolean forcibly) {
+        private static void signal(Set<Long> members, Consumer<ProcessHandle> how) {
             for (long pid : members) {
-                ProcessHandle.of(pid)
-                        .ifPresent(process -> {
-                            if (forcibly) {
-                                process.destroyForcibly();
-                            } else {
-                                process.destroy();
-                            }
-                        });
+                ProcessHandle.of(pid).ifPresent(how);
             }
         }
 
         private static void pause() {
             LockSupport.parkNanos(Duration.ofMillis(WAIT_MILLIS_MAX).toNanos());
-        }
-
-        private static Duration elapsed(long start) {
-            return Duration.ofNanos(System.nanoTime() - start);
         }
 
         private void drain(CappedOutput output) throws IOException {

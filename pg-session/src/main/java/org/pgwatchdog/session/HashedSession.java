@@ -77,7 +77,7 @@ final class HashedSession implements PgSession {
                 ServerAddresses.worked(target.host(), target.port(), address);
                 return socket;
             } catch (IOException e) {
-                closeQuietly(socket);
+                LoginSockets.closeQuietly(socket);
                 failure = failure instanceof ConnectException ? failure : e;
             }
         }
@@ -236,7 +236,7 @@ final class HashedSession implements PgSession {
 
     @Override
     public void abort() {
-        closeQuietly(socket);
+        LoginSockets.closeQuietly(socket);
     }
 
     @Override
@@ -290,14 +290,6 @@ final class HashedSession implements PgSession {
 
     private static SessionException late(Duration limit, FailureKind kind) {
         return SessionException.late("no answer within " + limit.toMillis() + " ms", kind);
-    }
-
-    private static void closeQuietly(Socket socket) {
-        try {
-            socket.close();
-        } catch (IOException _) {
-            // It is closed anyway.
-        }
     }
 
     private static byte[] text(String text) {

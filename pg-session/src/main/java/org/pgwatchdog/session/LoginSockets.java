@@ -52,11 +52,15 @@ final class LoginSockets {
             cut = List.copyOf(sockets);
         }
         for (Socket socket : cut) {
-            try {
-                socket.close();
-            } catch (IOException _) {
-                // It is closed anyway.
-            }
+            closeQuietly(socket);
+        }
+    }
+
+    static void closeQuietly(Socket socket) {
+        try {
+            socket.close();
+        } catch (IOException _) {
+            // It is closed anyway.
         }
     }
 }
