@@ -77,19 +77,17 @@ record AwsMonitor(
 
     /// Who is behind a target: the owner of an interface, or the interface that has an address.
     private static String who(String target, AwsNode node, CallTerms terms) {
+        AwsCalls aws = node.caller().once(terms);
         if (target.startsWith("eni-")) {
-            return node.clients()
-                    .ec2()
-                    .networkInterface(target, terms)
-                    .fold(NetworkInterface::owner, _ -> "");
+            return new Eni(target).look(aws).fold(NetworkInterface::owner, _ -> "");
         }
         if (!ADDRESS.matcher(target).matches()) {
             return "";
         }
-        return switch (node.clients().ec2().interfacesWith(node.place().vpcId(), target, terms)) {
-            case ApiResult.Done<List<NetworkInterface>>(var all) ->
-                    all.stream().findFirst().map(eni -> eni.id() + ", " + eni.owner()).orElse("");
-            case ApiResult.Failed<List<NetworkInterface>> _ -> "";
-        };
+        return Eni.holding(aws, node.place().vpcId(), target)
+                .answer()
+                .orElse(Optional.empty())
+                .map(eni -> eni.id() + ", " + eni.owner())
+                .orElse("");
     }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 /// Where this node is in AWS, and the parts that lead the virtual IP to it.
 ///
 /// @param eyes the same parts again, in the same order, for looks that wait for late answers
-record AwsNode(Place place, AwsClients clients, List<AwsPart> parts, List<AwsPart> eyes) {
+record AwsNode(Place place, Caller caller, List<AwsPart> parts, List<AwsPart> eyes) {
     AwsNode {
         parts = List.copyOf(parts);
         eyes = List.copyOf(eyes);
@@ -13,7 +13,7 @@ record AwsNode(Place place, AwsClients clients, List<AwsPart> parts, List<AwsPar
 
     /// The same node after its network interface was replaced.
     AwsNode at(Place newPlace) {
-        return new AwsNode(newPlace, clients, parts, eyes);
+        return new AwsNode(newPlace, caller, parts, eyes);
     }
 
     AwsPart part(String method) {

@@ -219,7 +219,7 @@ public final class AwsVirtualIp implements VirtualIp {
             AwsNode node = known;
             known = null;
             if (node != null) {
-                node.clients().close();
+                node.caller().clients().close();
             }
         }
     }
@@ -235,7 +235,7 @@ public final class AwsVirtualIp implements VirtualIp {
             case ApiResult.Failed<AwsNode>(var fault) ->
                     new VipOutcome.Failed(AwsProblem.of(fault).text());
             case ApiResult.Done<AwsNode>(var node) -> {
-                try (var _ = new WayWatch(node.clients(), patience, outOfReach)) {
+                try (var _ = new WayWatch(node.caller().clients(), patience, outOfReach)) {
                     yield combined(here, node.parts(), led(node, deadline, mine));
                 }
             }
@@ -356,13 +356,13 @@ public final class AwsVirtualIp implements VirtualIp {
                     place.instanceId(),
                     place.interfaceId(),
                     place.vpcId());
-            AwsClients clients = new MeasuredClients(access.connect().apply(place.region()), meter);
-            var hurried = new Caller(clients, new CallTries(pace, settings.apiTimeout()));
-            var patient = new Caller(clients, CallTries.patient(pace));
+            AwsClients clients = access.connect().apply(place.region());
+            var hurried = new Caller(clients, new CallTries(pace, settings.apiTimeout()), meter);
+            var patient = new Caller(clients, CallTries.patient(pace), meter);
             var made =
                     new AwsNode(
                             place,
-                            clients,
+                            hurried,
                             settings.parts(hurried, metadata),
                             settings.parts(patient, metadata));
             known = made;

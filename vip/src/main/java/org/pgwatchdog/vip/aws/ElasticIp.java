@@ -9,20 +9,22 @@ import org.pgwatchdog.vip.aws.api.Unit;
 /// The Elastic IP at AWS: its calls, and whether it leads to a node.
 public record ElasticIp(ElasticIpSettings settings) {
     public ApiResult<ElasticAddress> look(AwsCalls aws) {
-        return aws.ask(terms -> aws.clients().ec2().elasticAddress(id(), terms));
+        return aws.ec2("DescribeAddresses", (ec2, terms) -> ec2.elasticAddress(id(), terms));
     }
 
     /// Takes the address from whoever has it.
     ///
     /// @return the association's id
     public ApiResult<String> point(AwsCalls aws, String eni) {
-        return aws.ask(terms ->
-                aws.clients().ec2().associateAddress(id(), eni, settings.privateIp(), terms));
+        return aws.ec2(
+                "AssociateAddress",
+                (ec2, terms) -> ec2.associateAddress(id(), eni, settings.privateIp(), terms));
     }
 
     /// Ends one association by its id, so that it cannot end a successor's.
     public ApiResult<Unit> release(AwsCalls aws, String association) {
-        return aws.ask(terms -> aws.clients().ec2().disassociateAddress(association, terms));
+        return aws.ec2(
+                "DisassociateAddress", (ec2, terms) -> ec2.disassociateAddress(association, terms));
     }
 
     public String id() {

@@ -15,7 +15,7 @@ import org.pgwatchdog.vip.aws.api.RecordType;
 /// The DNS record of the virtual IP in its hosted zone at Route 53: its calls, and whether the zone suits it.
 public record HostedRecord(Route53Settings settings) {
     public ApiResult<HostedZone> zone(AwsCalls aws) {
-        return aws.ask(terms -> aws.clients().route53().zone(settings.zoneId(), terms));
+        return aws.route53("GetHostedZone", (dns, terms) -> dns.zone(settings.zoneId(), terms));
     }
 
     public ApiResult<Optional<DnsRecord>> look(AwsCalls aws, RecordType type) {
@@ -24,16 +24,18 @@ public record HostedRecord(Route53Settings settings) {
 
     /// Reads another name of the same zone.
     ApiResult<Optional<DnsRecord>> look(AwsCalls aws, DnsName name, RecordType type) {
-        return aws.ask(
-                terms -> aws.clients().route53().record(settings.zoneId(), name, type, terms));
+        return aws.route53(
+                "ListResourceRecordSets",
+                (dns, terms) -> dns.record(settings.zoneId(), name, type, terms));
     }
 
     /// Makes all changes or none.
     ///
     /// @return the change's id
     ApiResult<String> change(AwsCalls aws, List<RecordChange> changes, String comment) {
-        return aws.ask(terms ->
-                aws.clients().route53().change(settings.zoneId(), changes, comment, terms));
+        return aws.route53(
+                "ChangeResourceRecordSets",
+                (dns, terms) -> dns.change(settings.zoneId(), changes, comment, terms));
     }
 
     /// Waits until all name servers have the change; false if they have not by the end.
@@ -43,8 +45,9 @@ public record HostedRecord(Route53Settings settings) {
                         pauseMax,
                         left ->
                                 caller.until(left)
-                                        .ask(terms ->
-                                                caller.clients().route53().inSync(change, terms)),
+                                        .route53(
+                                                "GetChange",
+                                                (dns, terms) -> dns.inSync(change, terms)),
                         done -> done)
                 .satisfied();
     }

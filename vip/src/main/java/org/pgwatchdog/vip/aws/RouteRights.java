@@ -24,15 +24,15 @@ import org.pgwatchdog.vip.aws.api.Unit;
 /// others. The changes of all tables are built and signed for a takeover, which needs no call to AWS. The first time,
 /// the calls are also warmed up ([AwsClients#rehearse]). Thread-safe.
 final class RouteRights {
-    private final String cidr;
-    private final AwsClients clients;
+    private final RouteTables routes;
+    private final Caller caller;
     private final Map<String, AwsProblem> denied = new ConcurrentHashMap<>();
     private final AtomicBoolean rehearsed = new AtomicBoolean();
     private final AtomicInteger next = new AtomicInteger();
 
-    RouteRights(String cidr, AwsClients clients) {
-        this.cidr = cidr;
-        this.clients = clients;
+    RouteRights(RouteTables routes, Caller caller) {
+        this.routes = routes;
+        this.caller = caller;
     }
 
     /// Tests the next few tables.
@@ -40,7 +40,7 @@ final class RouteRights {
     /// @return one problem for each table, tested now or earlier, that this node may not change
     List<AwsProblem> lacking(List<String> tables, Place here, Deadline deadline) {
         if (!rehearsed.getAndSet(true)) {
-            Thread.ofVirtual().name("aws-rehearsal").start(clients::rehearse);
+            Thread.ofVirtual().name("aws-rehearsal").start(caller.clients()::rehearse);
         }
         List<String> turn = turn(tables);
         Task.each(
@@ -63,14 +63,9 @@ final class RouteRights {
             if (left.isZero()) {
                 return;
             }
-            var _ =
-                    clients.routes()
-                            .prepareReplaceRoute(route(table, here), CallTerms.within(left));
+            var route = new RouteTarget(table, routes.cidr(), here.interfaceId());
+            var _ = caller.clients().routes().prepareReplaceRoute(route, CallTerms.within(left));
         }
-    }
-
-    private RouteTarget route(String table, Place here) {
-        return new RouteTarget(table, cidr, here.interfaceId());
     }
 
     private List<String> turn(List<String> tables) {
@@ -86,10 +81,8 @@ final class RouteRights {
         if (end.passed()) {
             return;
         }
-        ApiResult<Unit> answer =
-                clients.routes()
-                        .replaceRoute(
-                                route(table, here), CallTerms.within(end.remaining()).asDryRun());
+        AwsCalls dryRun = caller.once(CallTerms.within(end.remaining()).asDryRun());
+        ApiResult<Unit> answer = routes.replace(dryRun, table, here.interfaceId());
         Optional<ApiFault> fault = answer.failure();
         if (answer.failedWith(FaultKind.DENIED)) {
             denied.put(table, AwsProblem.of(fault.orElseThrow()));

@@ -57,7 +57,7 @@ final class RouteTablePart implements AwsPart {
         this.caller = caller;
         this.watch = new RouteWatch(routes, caller);
         this.conditions = new RouteConditions(routes, caller, answers);
-        this.rights = new RouteRights(cidr, caller.clients());
+        this.rights = new RouteRights(routes, caller);
     }
 
     @Override

@@ -26,7 +26,7 @@ public record RouteTables(RouteTableSettings settings, InetAddress vip) {
     }
 
     public ApiResult<List<RouteTable>> look(AwsCalls aws, TableQuery query) {
-        return aws.ask(terms -> aws.clients().routes().routeTables(query, terms));
+        return aws.routes("DescribeRouteTables", (ec2, terms) -> ec2.routeTables(query, terms));
     }
 
     /// Reads one table alone: a call for several fails for all of them if one id does not exist.
@@ -36,16 +36,16 @@ public record RouteTables(RouteTableSettings settings, InetAddress vip) {
 
     public ApiResult<Unit> replace(AwsCalls aws, String table, String eni) {
         var route = new RouteTarget(table, cidr(), eni);
-        return aws.ask(terms -> aws.clients().routes().replaceRoute(route, terms));
+        return aws.routes("ReplaceRoute", (ec2, terms) -> ec2.replaceRoute(route, terms));
     }
 
     public ApiResult<Unit> create(AwsCalls aws, String table, String eni) {
         var route = new RouteTarget(table, cidr(), eni);
-        return aws.ask(terms -> aws.clients().routes().createRoute(route, terms));
+        return aws.routes("CreateRoute", (ec2, terms) -> ec2.createRoute(route, terms));
     }
 
     public ApiResult<Unit> delete(AwsCalls aws, String table) {
-        return aws.ask(terms -> aws.clients().routes().deleteRoute(table, cidr(), terms));
+        return aws.routes("DeleteRoute", (ec2, terms) -> ec2.deleteRoute(table, cidr(), terms));
     }
 
     /// Sets the route of one table. ReplaceRoute comes first, because a takeover normally needs nothing else. CreateRoute

@@ -7,7 +7,6 @@ import java.util.Optional;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
-import org.pgwatchdog.vip.aws.api.Ec2Calls;
 import org.pgwatchdog.vip.aws.api.FaultKind;
 import org.pgwatchdog.vip.aws.api.NetworkInterface;
 import org.pgwatchdog.vip.aws.api.Unit;
@@ -99,10 +98,7 @@ final class SecondaryAddressPart implements AwsPart {
     @Override
     public PartOutcome release(Place here, Deadline deadline) {
         changes.forget();
-        ApiResult<Unit> gone =
-                caller.until(deadline)
-                        .ask(terms ->
-                                ec2().unassignPrivateAddress(here.interfaceId(), ip(), terms));
+        ApiResult<Unit> gone = new Eni(here.interfaceId()).unassign(caller.until(deadline), ip());
         if (gone instanceof ApiResult.Failed<Unit>(ApiFault fault)
                 && !fault.is(FaultKind.INVALID)) {
             return PartOutcome.failed(AwsProblem.of(fault));
@@ -128,12 +124,10 @@ final class SecondaryAddressPart implements AwsPart {
 
     /// Finds out which interface has the address, which takes another call.
     private Sighting elsewhere(Place here, Deadline deadline) {
-        ApiResult<List<NetworkInterface>> holders =
-                caller.until(deadline)
-                        .ask(terms -> ec2().interfacesWith(here.vpcId(), ip(), terms));
-        Optional<NetworkInterface> holder =
-                holders.answer().flatMap(all -> all.stream().findFirst());
-        boolean nowhere = holder.isEmpty() && holders instanceof ApiResult.Done;
+        ApiResult<Optional<NetworkInterface>> asked =
+                Eni.holding(caller.until(deadline), here.vpcId(), ip());
+        Optional<NetworkInterface> holder = asked.answer().orElse(Optional.empty());
+        boolean nowhere = holder.isEmpty() && asked.failure().isEmpty();
         String target =
                 holder.map(NetworkInterface::id).orElse(nowhere ? "nothing" : "something unknown");
         return new Sighting.Away(
@@ -163,8 +157,8 @@ final class SecondaryAddressPart implements AwsPart {
 
     private ApiResult<Unit> assign(
             Place here, Deadline deadline, WritePermit permit, Changes made) {
-        return caller.changing(MONITOR, made, deadline, permit)
-                .ask(terms -> ec2().assignPrivateAddress(here.interfaceId(), ip(), terms));
+        return new Eni(here.interfaceId())
+                .assign(caller.changing(MONITOR, made, deadline, permit), ip());
     }
 
     private String assigned(Place here) {
@@ -179,9 +173,5 @@ final class SecondaryAddressPart implements AwsPart {
 
     private String ip() {
         return address.getHostAddress();
-    }
-
-    private Ec2Calls ec2() {
-        return caller.clients().ec2();
     }
 }

@@ -10,7 +10,7 @@ public final class VpcRanges {
     private VpcRanges() {}
 
     public static ApiResult<List<String>> look(AwsCalls aws, String vpc) {
-        return aws.ask(terms -> aws.clients().ec2().vpcCidrs(vpc, terms));
+        return aws.ec2("DescribeVpcs", (ec2, terms) -> ec2.vpcCidrs(vpc, terms));
     }
 
     /// The problems of a routed address that lies in the VPC: only the VPC's own route leads there.
