@@ -7,6 +7,8 @@ import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.FaultKind;
 import org.pgwatchdog.vip.drift.Finding;
+import org.pgwatchdog.vip.drift.MonitorId;
+import org.pgwatchdog.vip.drift.Sighting;
 
 /// A problem of the virtual IP on AWS: a documented code, what was seen, and what to do about it.
 ///
@@ -52,7 +54,7 @@ public record AwsProblem(Code code, String cause, String remedy, Optional<FaultK
 
         /// The code of a monitor's warning.
         public int warning() {
-            return number + 100;
+            return number + Finding.WARNING;
         }
     }
 
@@ -73,17 +75,23 @@ public record AwsProblem(Code code, String cause, String remedy, Optional<FaultK
         return new Finding(code.number(), cause, remedy);
     }
 
+    /// The problem as the observation of an item that does not lead here; see [Sighting.Away].
+    Sighting away(MonitorId monitor, String target, boolean dead, String who) {
+        return new Sighting.Away(monitor, target, dead, finding(), who);
+    }
+
+    /// The same problem with another remedy.
+    public AwsProblem withRemedy(String other) {
+        return new AwsProblem(code, cause, other, kind);
+    }
+
     /// One line: the code's number, the cause, the remedy.
     public String text() {
-        return text(code.number());
+        return finding().text();
     }
 
     /// The same line with the code of a monitor's warning.
     public String warning() {
-        return text(code.warning());
-    }
-
-    private String text(int number) {
-        return "[" + number + "] " + cause + (remedy.isEmpty() ? "" : "; " + remedy);
+        return finding().asWarning().text();
     }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.vip.aws.imds.InstanceMetadata;
+import org.pgwatchdog.vip.drift.MonitorKind;
 
 /// The settings of [AwsVirtualIp]. At least one method is present.
 ///
@@ -41,12 +42,12 @@ public record AwsVipSettings(
     /// The names of the methods, in the order of their parts.
     List<String> methods() {
         var methods = new ArrayList<String>();
-        routeTable.ifPresent(_ -> methods.add(RouteTablePart.METHOD));
+        routeTable.ifPresent(_ -> methods.add(MonitorKind.ROUTE.method()));
         if (secondaryAddress) {
-            methods.add(SecondaryAddressPart.METHOD);
+            methods.add(MonitorKind.SECONDARY_ADDRESS.method());
         }
-        elasticIp.ifPresent(_ -> methods.add(ElasticIpPart.METHOD));
-        route53.ifPresent(_ -> methods.add(Route53Part.METHOD));
+        elasticIp.ifPresent(_ -> methods.add(MonitorKind.EIP.method()));
+        route53.ifPresent(_ -> methods.add(MonitorKind.RECORD.method()));
         return methods;
     }
 

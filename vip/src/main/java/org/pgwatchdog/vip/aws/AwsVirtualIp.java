@@ -6,10 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.CallFigure;
 import org.pgwatchdog.vip.LeftOvers;
 import org.pgwatchdog.vip.OneAtATime;
@@ -188,12 +185,7 @@ public final class AwsVirtualIp implements VirtualIp {
         return switch (ready(deadline)) {
             case ApiResult.Failed<AwsNode>(var fault) -> List.of(AwsProblem.of(fault).text());
             case ApiResult.Done<AwsNode>(var node) ->
-                    Task.each(
-                                    "aws-part",
-                                    node.parts(),
-                                    node.parts().size(),
-                                    part -> part.prepare(node.place(), deadline))
-                            .stream()
+                    node.eachPart(part -> part.prepare(node.place(), deadline)).stream()
                             .flatMap(List::stream)
                             .map(AwsProblem::text)
                             .toList();
@@ -243,17 +235,8 @@ public final class AwsVirtualIp implements VirtualIp {
     }
 
     private List<PartOutcome> led(AwsNode node, Deadline deadline, WritePermit mine) {
-        return Task.each(
-                "aws-part",
-                IntStream.range(0, node.parts().size()).boxed().toList(),
-                node.parts().size(),
-                i ->
-                        looks.acquire(
-                                node.parts().get(i),
-                                node.eyes().get(i),
-                                node.place(),
-                                deadline,
-                                mine));
+        return node.eachPart(
+                part -> looks.acquire(part, node.eyesOf(part), node.place(), deadline, mine));
     }
 
     private VipOutcome combined(
@@ -285,19 +268,10 @@ public final class AwsVirtualIp implements VirtualIp {
                     case ApiResult.Failed<AwsNode>(var fault) ->
                             List.of("nothing told to AWS: " + AwsProblem.of(fault).text());
                     case ApiResult.Done<AwsNode>(var node) ->
-                            Task.each(
-                                    "aws-part",
-                                    node.parts(),
-                                    node.parts().size(),
-                                    part -> released(part, node.place(), deadline));
+                            node.eachPart(part -> released(part, node.place(), deadline));
                 };
         String text =
-                left.stream()
-                        .collect(
-                                Collectors.joining(
-                                        "; ",
-                                        here.map(outcome -> outcome.detail() + "; ").orElse(""),
-                                        ""));
+                here.map(outcome -> outcome.detail() + "; ").orElse("") + String.join("; ", left);
         return here.filter(outcome -> !outcome.succeeded())
                 .orElseGet(() -> new VipOutcome.Released(text));
     }

@@ -1,7 +1,6 @@
 package org.pgwatchdog.vip.aws;
 
 import java.util.List;
-import java.util.Map;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.ElasticAddress;
@@ -15,28 +14,21 @@ import org.pgwatchdog.vip.drift.Sighting;
 ///
 /// An acquire takes the address from whoever has it. Each move may be charged, so an existing association with this
 /// node is kept. A release ends this node's association by its id, so it cannot end a successor's.
-final class ElasticIpPart implements AwsPart {
-    static final String METHOD = "aws_eip";
+final class ElasticIpPart extends AwsPart {
 
     private static final MonitorId MONITOR = MonitorId.of(MonitorKind.EIP);
 
     private final ElasticIp eip;
-    private final Caller caller;
-    private final Changes changes = new Changes();
+
     private volatile String ownAssociation = "";
 
     ElasticIpPart(ElasticIp eip, Caller caller) {
+        super(MonitorKind.EIP, caller);
         this.eip = eip;
-        this.caller = caller;
     }
 
     @Override
-    public String method() {
-        return METHOD;
-    }
-
-    @Override
-    public PartOutcome acquire(Place here, Deadline deadline, WritePermit permit) {
+    PartOutcome acquire(Place here, Deadline deadline, WritePermit permit) {
         if (!ownAssociation.isEmpty()
                 && read(deadline) instanceof ApiResult.Done<ElasticAddress>(var now)
                 && eip.leadsTo(now, here.interfaceId())) {
@@ -71,13 +63,7 @@ final class ElasticIpPart implements AwsPart {
     }
 
     @Override
-    public Map<MonitorId, Integer> changedAgain() {
-        return changes.afterTheFirst();
-    }
-
-    @Override
-    public PartOutcome release(Place here, Deadline deadline) {
-        changes.forget();
+    PartOutcome withdraw(Place here, Deadline deadline) {
         String association = ownAssociation;
         if (!association.isEmpty()) {
             return end(association, deadline);
@@ -107,11 +93,8 @@ final class ElasticIpPart implements AwsPart {
     }
 
     @Override
-    public Survey survey(Place here, Deadline deadline, boolean thorough) {
-        return read(deadline)
-                .fold(
-                        now -> new Survey(List.of(sighting(now, here)), List.of()),
-                        fault -> Survey.failed(MONITOR, fault));
+    Survey survey(Place here, Deadline deadline, boolean thorough) {
+        return Survey.of(MONITOR, read(deadline).map(now -> sighting(now, here)));
     }
 
     private Sighting sighting(ElasticAddress now, Place here) {
@@ -126,22 +109,19 @@ final class ElasticIpPart implements AwsPart {
                                 + " is associated with "
                                 + now.interfaceId()
                                 + (otherAddress ? ", but stands for " + now.privateIp() : "");
-        return new Sighting.Away(
-                MONITOR,
-                now.free() ? "nothing" : now.interfaceId(),
-                now.free(),
-                eip.missing(
-                                instead,
-                                "find out who changed it: another cluster with the same EIP, or a script")
-                        .finding(),
-                now.instanceId().isEmpty() ? "" : "instance " + now.instanceId());
+        return eip.missing(
+                        instead,
+                        "find out who changed it: another cluster with the same EIP, or a script")
+                .away(
+                        MONITOR,
+                        now.free() ? "nothing" : now.interfaceId(),
+                        now.free(),
+                        now.instanceId().isEmpty() ? "" : "instance " + now.instanceId());
     }
 
     @Override
-    public Mended repair(MonitorId what, Place here, Deadline deadline, WritePermit permit) {
-        var made = new Changes();
-        ApiResult<String> result = associate(here, deadline, permit, made);
-        return AwsPart.mended(result, associated(here), made.of(MONITOR));
+    Mended repair(MonitorId what, Place here, Deadline deadline, WritePermit permit) {
+        return mended(associated(here), made -> associate(here, deadline, permit, made));
     }
 
     private static String leads(ElasticAddress now) {

@@ -57,6 +57,11 @@ public record HostedRecord(Route53Settings settings) {
         return settings.address().orElse(here.privateIp());
     }
 
+    /// The name of the text record that says who has set the record.
+    public DnsName ownerName() {
+        return settings.record().child("_pgwatchdog");
+    }
+
     static AwsProblem noValue(String remedy) {
         return new AwsProblem(Code.MISPLACED, "this node's private address is not known", remedy);
     }

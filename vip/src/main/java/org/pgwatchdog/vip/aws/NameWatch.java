@@ -53,41 +53,23 @@ final class NameWatch {
                     new Sighting.Here(
                             monitor, resolver + " resolves " + name + " to " + text(found));
             case Resolved.Found(List<String> found) ->
-                    new Sighting.Away(
-                            monitor,
-                            text(found),
-                            false,
-                            new AwsProblem(
-                                            Code.RESOLVED_OTHERWISE,
-                                            "IP address which is resolved from "
-                                                    + name
-                                                    + " by "
-                                                    + resolver
-                                                    + " ("
-                                                    + text(found)
-                                                    + ") does not match the record ("
-                                                    + text(says)
-                                                    + ")",
-                                            "check /etc/hosts and the resolver's cache and zones")
-                                    .finding(),
-                            "");
+                    new AwsProblem(
+                                    Code.RESOLVED_OTHERWISE,
+                                    "IP address which is resolved from %s by %s (%s) does not match the record (%s)"
+                                            .formatted(name, resolver, text(found), text(says)),
+                                    "check /etc/hosts and the resolver's cache and zones")
+                            .away(monitor, text(found), false, "");
             case Resolved.Failed(String why) ->
-                    new Sighting.Away(
-                            monitor,
-                            "nothing",
-                            true,
-                            new AwsProblem(
-                                            Code.UNRESOLVED,
-                                            "Failed to resolve the domain name "
-                                                    + name
-                                                    + " by "
-                                                    + resolver
-                                                    + ": "
-                                                    + why,
-                                            "check the resolver, the NS records, and for a private"
-                                                    + " zone its association with this VPC")
-                                    .finding(),
-                            "");
+                    new AwsProblem(
+                                    Code.UNRESOLVED,
+                                    "Failed to resolve the domain name "
+                                            + name
+                                            + " by "
+                                            + resolver
+                                            + ": "
+                                            + why,
+                                    "check the resolver, the NS records, and for a private zone its association with this VPC")
+                            .away(monitor, "nothing", true, "");
         };
     }
 

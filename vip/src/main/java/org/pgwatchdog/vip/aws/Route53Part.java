@@ -3,14 +3,12 @@ package org.pgwatchdog.vip.aws;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
-import org.pgwatchdog.vip.aws.api.DnsName;
 import org.pgwatchdog.vip.aws.api.DnsRecord;
 import org.pgwatchdog.vip.aws.api.FaultKind;
 import org.pgwatchdog.vip.aws.api.RecordChange;
@@ -37,8 +35,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// A release leaves the record for the successor to change, unless `aws_route53_delete_on_release` is on: after a
 /// deletion resolvers remember that the name does not exist.
-final class Route53Part implements AwsPart {
-    static final String METHOD = "aws_route53";
+final class Route53Part extends AwsPart {
 
     private static final Logger LOG = LoggerFactory.getLogger(Route53Part.class);
 
@@ -46,24 +43,18 @@ final class Route53Part implements AwsPart {
 
     private final Route53Settings settings;
     private final HostedRecord hosted;
-    private final Caller caller;
-    private final Changes made = new Changes();
+
     private final LaterTerms laterTerms = new LaterTerms();
     private @Nullable NameWatch names;
 
     Route53Part(Route53Settings settings, Caller caller) {
+        super(MonitorKind.RECORD, caller);
         this.settings = settings;
         this.hosted = new HostedRecord(settings);
-        this.caller = caller;
     }
 
     @Override
-    public String method() {
-        return METHOD;
-    }
-
-    @Override
-    public PartOutcome acquire(Place here, Deadline deadline, WritePermit permit) {
+    PartOutcome acquire(Place here, Deadline deadline, WritePermit permit) {
         String value = hosted.value(here);
         if (value.isEmpty()) {
             return PartOutcome.failed(noAddress());
@@ -82,7 +73,7 @@ final class Route53Part implements AwsPart {
     ///
     /// @return the change's id; empty if nothing had to be changed
     ApiResult<String> set(String value, Deadline deadline, WritePermit permit) {
-        return set(record(value), deadline, permit, made);
+        return set(record(value), deadline, permit, changes);
     }
 
     private ApiResult<String> set(
@@ -198,18 +189,18 @@ final class Route53Part implements AwsPart {
     }
 
     static List<RecordChange> swapOf(Pair now, DnsRecord wanted, DnsRecord text) {
-        var changes = new ArrayList<RecordChange>();
-        now.record().ifPresent(old -> changes.add(new RecordChange(Action.DELETE, old)));
-        changes.add(new RecordChange(Action.CREATE, wanted));
-        now.text().ifPresent(old -> changes.add(new RecordChange(Action.DELETE, old)));
-        changes.add(new RecordChange(Action.CREATE, text));
-        return changes;
+        var batch = new ArrayList<RecordChange>();
+        now.record().ifPresent(old -> batch.add(new RecordChange(Action.DELETE, old)));
+        batch.add(new RecordChange(Action.CREATE, wanted));
+        now.text().ifPresent(old -> batch.add(new RecordChange(Action.DELETE, old)));
+        batch.add(new RecordChange(Action.CREATE, text));
+        return batch;
     }
 
     private ApiResult<String> change(
-            List<RecordChange> changes, Deadline deadline, WritePermit permit, Changes noted) {
+            List<RecordChange> batch, Deadline deadline, WritePermit permit, Changes noted) {
         AwsCalls aws = caller.changing(MONITOR, noted, deadline, permit);
-        return hosted.change(aws, changes, "pgwatchdog term " + permit.term());
+        return hosted.change(aws, batch, "pgwatchdog term " + permit.term());
     }
 
     /// @param id empty if nothing had to be changed
@@ -219,13 +210,7 @@ final class Route53Part implements AwsPart {
     }
 
     @Override
-    public Map<MonitorId, Integer> changedAgain() {
-        return made.afterTheFirst();
-    }
-
-    @Override
-    public PartOutcome release(Place here, Deadline deadline) {
-        made.forget();
+    PartOutcome withdraw(Place here, Deadline deadline) {
         if (!settings.deleteOnRelease()) {
             return PartOutcome.done("the record is left for the next leader to change");
         }
@@ -239,16 +224,16 @@ final class Route53Part implements AwsPart {
         if (now.record().filter(record -> record.says(value)).isEmpty()) {
             return PartOutcome.done(settings.record() + " does not say " + value + " any more");
         }
-        var changes = new ArrayList<RecordChange>();
-        changes.add(new RecordChange(Action.DELETE, now.record().get()));
+        var batch = new ArrayList<RecordChange>();
+        batch.add(new RecordChange(Action.DELETE, now.record().get()));
         now.text()
                 .filter(_ ->
                         now.owner()
                                 .filter(owner -> owner.owner().equals(settings.owner()))
                                 .isPresent())
-                .ifPresent(text -> changes.add(new RecordChange(Action.DELETE, text)));
+                .ifPresent(text -> batch.add(new RecordChange(Action.DELETE, text)));
         ApiResult<String> deleted =
-                hosted.change(caller.until(deadline), changes, "pgwatchdog released it");
+                hosted.change(caller.until(deadline), batch, "pgwatchdog released it");
         return deleted.failedWith(FaultKind.CONFLICT)
                 ? PartOutcome.done(settings.record() + " was changed by the next leader")
                 : PartOutcome.after(
@@ -256,7 +241,7 @@ final class Route53Part implements AwsPart {
     }
 
     @Override
-    public Survey survey(Place here, Deadline deadline, boolean thorough) {
+    Survey survey(Place here, Deadline deadline, boolean thorough) {
         if (thorough && settings.compareAndSwap()) {
             // Who has set the record: the earlier that is known, the sooner a takeover can judge
             // it.
@@ -285,43 +270,29 @@ final class Route53Part implements AwsPart {
 
     private Sighting sighting(Optional<DnsRecord> record, String value) {
         if (record.isEmpty()) {
-            return new Sighting.Away(
-                    MONITOR,
-                    "no record",
-                    true,
-                    new AwsProblem(
-                                    Code.MISPLACED,
-                                    "The resource record set in Amazon Route 53 does not exist: "
-                                            + settings.record(),
-                                    "find out who deleted it")
-                            .finding(),
-                    "");
+            return new AwsProblem(
+                            Code.MISPLACED,
+                            "The resource record set in Amazon Route 53 does not exist: "
+                                    + settings.record(),
+                            "find out who deleted it")
+                    .away(MONITOR, "no record", true, "");
         }
         if (record.get().says(value)) {
             return new Sighting.Here(MONITOR, says(value));
         }
         String other = record.get().text();
-        return new Sighting.Away(
-                MONITOR,
-                other,
-                false,
-                new AwsProblem(
-                                Code.CHANGED,
-                                "IP address different from the setting is registered in Amazon"
-                                        + " Route 53: "
-                                        + says(other),
-                                "find out who changed it: another cluster with the same record, or"
-                                        + " a script")
-                        .finding(),
-                "");
+        return new AwsProblem(
+                        Code.CHANGED,
+                        "IP address different from the setting is registered in Amazon Route 53: "
+                                + says(other),
+                        "find out who changed it: another cluster with the same record, or a script")
+                .away(MONITOR, other, false, "");
     }
 
     @Override
-    public Mended repair(MonitorId what, Place here, Deadline deadline, WritePermit permit) {
+    Mended repair(MonitorId what, Place here, Deadline deadline, WritePermit permit) {
         String value = hosted.value(here);
-        var repaired = new Changes();
-        ApiResult<String> result = set(record(value), deadline, permit, repaired);
-        return AwsPart.mended(result, says(value), repaired.of(MONITOR));
+        return mended(says(value), made -> set(record(value), deadline, permit, made));
     }
 
     private synchronized NameWatch names(String value) {
@@ -354,7 +325,7 @@ final class Route53Part implements AwsPart {
         AwsCalls aws = caller.until(deadline);
         return hosted.look(aws, type)
                 .then(record ->
-                        hosted.look(aws, textName(), RecordType.TXT)
+                        hosted.look(aws, hosted.ownerName(), RecordType.TXT)
                                 .map(text -> noted(new Pair(record, text))));
     }
 
@@ -368,13 +339,9 @@ final class Route53Part implements AwsPart {
                 settings.record(), HostedRecord.type(value), settings.ttl(), List.of(value));
     }
 
-    private DnsName textName() {
-        return settings.record().child("_pgwatchdog");
-    }
-
     private DnsRecord textRecord(OwnerText owner) {
         return new DnsRecord(
-                textName(),
+                hosted.ownerName(),
                 RecordType.TXT,
                 Duration.ofSeconds(Math.max(1, settings.ttl().toSeconds())),
                 List.of(owner.text()));

@@ -1,6 +1,5 @@
 package org.pgwatchdog.vip.aws;
 
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
@@ -48,9 +47,7 @@ public record Route53Settings(
 
     /// The type of the record, which follows from the address.
     public RecordType type() {
-        return address.filter(text -> InetAddress.ofLiteral(text).getAddress().length > 4)
-                .map(_ -> RecordType.AAAA)
-                .orElse(RecordType.A);
+        return HostedRecord.type(address.orElse(""));
     }
 
     /// A copy with another name server to check.

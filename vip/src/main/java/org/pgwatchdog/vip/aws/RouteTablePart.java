@@ -29,19 +29,18 @@ import org.pgwatchdog.vip.drift.Sighting;
 /// A release leaves the routes for the successor to replace, unless `aws_delete_route_on_release` is on: then it
 /// deletes routes that lead here. AWS has no conditional delete, so the successor may replace the route between the
 /// check and the deletion.
-final class RouteTablePart implements AwsPart {
-    static final String METHOD = "aws_route_table";
+final class RouteTablePart extends AwsPart {
 
     private static final MonitorId ALL = MonitorId.of(MonitorKind.ROUTE);
 
     private final RouteTableSettings settings;
     private final RouteTables routes;
     private final String cidr;
-    private final Caller caller;
+
     private final RouteWatch watch;
     private final RouteConditions conditions;
     private final RouteRights rights;
-    private final Changes changes = new Changes();
+
     private volatile List<String> known = List.of();
 
     /// A part that ignores through which interface this host answers.
@@ -51,22 +50,18 @@ final class RouteTablePart implements AwsPart {
 
     /// @param answers finds the interface through which this host answers
     RouteTablePart(RouteTables routes, Caller caller, AnswerInterface answers) {
+        super(MonitorKind.ROUTE, caller);
         this.routes = routes;
         this.settings = routes.settings();
         this.cidr = routes.cidr();
-        this.caller = caller;
+
         this.watch = new RouteWatch(routes, caller);
         this.conditions = new RouteConditions(routes, caller, answers);
         this.rights = new RouteRights(routes, caller);
     }
 
     @Override
-    public String method() {
-        return METHOD;
-    }
-
-    @Override
-    public PartOutcome acquire(Place here, Deadline deadline, WritePermit permit) {
+    PartOutcome acquire(Place here, Deadline deadline, WritePermit permit) {
         List<AwsProblem> misplaced = misplaced(here);
         if (!misplaced.isEmpty()) {
             return PartOutcome.failed(misplaced.getFirst());
@@ -176,13 +171,7 @@ final class RouteTablePart implements AwsPart {
     }
 
     @Override
-    public Map<MonitorId, Integer> changedAgain() {
-        return changes.afterTheFirst();
-    }
-
-    @Override
-    public PartOutcome release(Place here, Deadline deadline) {
-        changes.forget();
+    PartOutcome withdraw(Place here, Deadline deadline) {
         if (!settings.deleteOnRelease()) {
             return PartOutcome.done("the routes are left for the next leader to replace");
         }
@@ -212,7 +201,7 @@ final class RouteTablePart implements AwsPart {
     }
 
     @Override
-    public Survey survey(Place here, Deadline deadline, boolean thorough) {
+    Survey survey(Place here, Deadline deadline, boolean thorough) {
         ApiResult<List<RouteTable>> read = read(here, deadline);
         return new Survey(
                 sightings(read, here, deadline),
@@ -240,7 +229,7 @@ final class RouteTablePart implements AwsPart {
     }
 
     @Override
-    public Mended repair(MonitorId what, Place here, Deadline deadline, WritePermit permit) {
+    Mended repair(MonitorId what, Place here, Deadline deadline, WritePermit permit) {
         Mended outcome = watch.repair(what.target(), here, deadline, permit);
         if (outcome instanceof Mended.Refused(Finding finding)
                 && finding.cause().contains("InvalidRouteTableID.NotFound")) {

@@ -76,22 +76,18 @@ final class RouteWatch {
             return new Sighting.Here(monitor(table), table + " leads to " + here.interfaceId());
         }
         if (route.isEmpty() && !mayCreate(table)) {
-            return new Sighting.Away(
-                    monitor(table), "no route at all", true, routes.noRoute(table).finding(), "");
+            return routes.noRoute(table).away(monitor(table), "no route at all", true, "");
         }
         boolean blackhole = route.filter(RouteTable.Route::blackhole).isPresent();
         String target = route.map(RouteTable.Route::target).orElse("no route at all");
-        return new Sighting.Away(
-                monitor(table),
-                blackhole ? "blackhole " + target : target,
-                blackhole || route.isEmpty(),
-                RouteTables.changed(
-                                table, target + (blackhole ? " (blackhole)" : ""), "who changed it")
-                        .finding(),
-                route.map(RouteTable.Route::instanceId)
-                        .filter(id -> !id.isEmpty())
-                        .map(id -> "instance " + id)
-                        .orElse(""));
+        String instance = route.map(RouteTable.Route::instanceId).orElse("");
+        return RouteTables.changed(
+                        table, target + (blackhole ? " (blackhole)" : ""), "who changed it")
+                .away(
+                        monitor(table),
+                        blackhole ? "blackhole " + target : target,
+                        blackhole || route.isEmpty(),
+                        instance.isEmpty() ? "" : "instance " + instance);
     }
 
     /// Sets the route of this table, and may create it if the table had one or that is allowed.

@@ -2,7 +2,6 @@ package org.pgwatchdog.vip.aws;
 
 import java.net.InetAddress;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.api.ApiFault;
@@ -22,30 +21,23 @@ import org.pgwatchdog.vip.drift.Sighting;
 /// instance metadata show when. An acquire succeeds when AWS accepts the call. It waits for the arrival only a short
 /// time; after that the monitor watches it. A release ends the assignment to this node's interface only, so it cannot
 /// end a successor's.
-final class SecondaryAddressPart implements AwsPart {
-    static final String METHOD = "aws_secondary_ip";
+final class SecondaryAddressPart extends AwsPart {
 
     private static final MonitorId MONITOR = MonitorId.of(MonitorKind.SECONDARY_ADDRESS);
 
     private final InetAddress address;
-    private final Caller caller;
+
     private final InstanceMetadata metadata;
 
-    private final Changes changes = new Changes();
-
     SecondaryAddressPart(InetAddress address, Caller caller, InstanceMetadata metadata) {
+        super(MonitorKind.SECONDARY_ADDRESS, caller);
         this.address = address;
-        this.caller = caller;
+
         this.metadata = metadata;
     }
 
     @Override
-    public String method() {
-        return METHOD;
-    }
-
-    @Override
-    public PartOutcome acquire(Place here, Deadline deadline, WritePermit permit) {
+    PartOutcome acquire(Place here, Deadline deadline, WritePermit permit) {
         Optional<AwsProblem> misplaced = misplaced(here);
         if (misplaced.isPresent()) {
             return PartOutcome.failed(misplaced.get());
@@ -91,13 +83,7 @@ final class SecondaryAddressPart implements AwsPart {
     }
 
     @Override
-    public Map<MonitorId, Integer> changedAgain() {
-        return changes.afterTheFirst();
-    }
-
-    @Override
-    public PartOutcome release(Place here, Deadline deadline) {
-        changes.forget();
+    PartOutcome withdraw(Place here, Deadline deadline) {
         ApiResult<Unit> gone = new Eni(here.interfaceId()).unassign(caller.until(deadline), ip());
         if (gone instanceof ApiResult.Failed<Unit>(ApiFault fault)
                 && !fault.is(FaultKind.INVALID)) {
@@ -107,7 +93,7 @@ final class SecondaryAddressPart implements AwsPart {
     }
 
     @Override
-    public Survey survey(Place here, Deadline deadline, boolean thorough) {
+    Survey survey(Place here, Deadline deadline, boolean thorough) {
         Optional<AwsProblem> misplaced = misplaced(here);
         if (misplaced.isPresent()) {
             return new Survey(List.of(), List.of(misplaced.get()));
@@ -118,8 +104,7 @@ final class SecondaryAddressPart implements AwsPart {
                                 addresses.contains(ip())
                                         ? new Sighting.Here(MONITOR, assigned(here))
                                         : elsewhere(here, deadline));
-        return seen.fold(
-                one -> new Survey(List.of(one), List.of()), fault -> Survey.failed(MONITOR, fault));
+        return Survey.of(MONITOR, seen);
     }
 
     /// Finds out which interface has the address, which takes another call.
@@ -130,29 +115,23 @@ final class SecondaryAddressPart implements AwsPart {
         boolean nowhere = holder.isEmpty() && asked.failure().isEmpty();
         String target =
                 holder.map(NetworkInterface::id).orElse(nowhere ? "nothing" : "something unknown");
-        return new Sighting.Away(
-                MONITOR,
-                target,
-                nowhere,
+        var problem =
                 new AwsProblem(
-                                nowhere ? Code.MISPLACED : Code.CHANGED,
-                                "The secondary address "
-                                        + ip()
-                                        + " was taken from "
-                                        + here.interfaceId()
-                                        + ": it is assigned to "
-                                        + target,
-                                "find out who changed it: another cluster with the same VIP, or a"
-                                        + " script")
-                        .finding(),
-                holder.map(NetworkInterface::owner).orElse(""));
+                        nowhere ? Code.MISPLACED : Code.CHANGED,
+                        "The secondary address "
+                                + ip()
+                                + " was taken from "
+                                + here.interfaceId()
+                                + ": it is assigned to "
+                                + target,
+                        "find out who changed it: another cluster with the same VIP, or a script");
+        return problem.away(
+                MONITOR, target, nowhere, holder.map(NetworkInterface::owner).orElse(""));
     }
 
     @Override
-    public Mended repair(MonitorId what, Place here, Deadline deadline, WritePermit permit) {
-        var made = new Changes();
-        ApiResult<Unit> result = assign(here, deadline, permit, made);
-        return AwsPart.mended(result, assigned(here), made.of(MONITOR));
+    Mended repair(MonitorId what, Place here, Deadline deadline, WritePermit permit) {
+        return mended(assigned(here), made -> assign(here, deadline, permit, made));
     }
 
     private ApiResult<Unit> assign(

@@ -2,6 +2,7 @@ package org.pgwatchdog.vip.aws;
 
 import java.util.List;
 import org.pgwatchdog.vip.aws.api.ApiFault;
+import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.drift.MonitorId;
 import org.pgwatchdog.vip.drift.Sighting;
 
@@ -15,9 +16,13 @@ record Survey(List<Sighting> sightings, List<AwsProblem> problems) {
         problems = List.copyOf(problems);
     }
 
-    /// The result if the one item of a part cannot be read.
-    static Survey failed(MonitorId monitor, ApiFault fault) {
-        return new Survey(List.of(unclear(monitor, fault)), List.of(AwsProblem.of(fault)));
+    /// The result of a part with one item, from the read of that item.
+    static Survey of(MonitorId monitor, ApiResult<Sighting> read) {
+        return read.fold(
+                one -> new Survey(List.of(one), List.of()),
+                fault ->
+                        new Survey(
+                                List.of(unclear(monitor, fault)), List.of(AwsProblem.of(fault))));
     }
 
     static Sighting unclear(MonitorId monitor, ApiFault fault) {

@@ -1,7 +1,6 @@
 package org.pgwatchdog.vip.aws;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
@@ -45,13 +44,11 @@ public final class ZoneJudge {
         return switch (reading) {
             case ApiResult.Done<AvailabilityZone>(var zone) -> state(zone);
             case ApiResult.Failed<AvailabilityZone>(var fault) -> {
-                AwsProblem problem = problem(fault, configured);
+                String key = fault.kind() + " " + fault.call() + " " + fault.code();
                 yield tell(
-                        new Said(
-                                Tone.WARNING,
-                                fault.kind() + " " + fault.call() + " " + fault.code()),
+                        new Said(Tone.WARNING, key),
                         "the state of the availability zone is not known: "
-                                + warning(problem.code(), problem.cause(), problem.remedy()));
+                                + problem(fault, configured).warning());
             }
         };
     }
@@ -68,20 +65,16 @@ public final class ZoneJudge {
                     switch (zone.state()) {
                         case AVAILABLE, INFORMATION -> Optional.empty();
                         case IMPAIRED, UNAVAILABLE, CONSTRAINED, UNKNOWN ->
-                                Optional.of(
-                                        new Finding(
-                                                AwsProblem.Code.CALL_FAILED.warning(),
-                                                cause(zone),
-                                                SEE_DASHBOARD));
+                                Optional.of(warning(zone));
                     };
         };
     }
 
-    private static String cause(AvailabilityZone zone) {
-        return label(zone)
-                + " is "
-                + zone.state().name().toLowerCase(Locale.ROOT)
-                + messages(zone.messages());
+    private static Finding warning(AvailabilityZone zone) {
+        return new Finding(
+                AwsProblem.Code.CALL_FAILED.warning(),
+                label(zone) + " is " + zone.state().word() + messages(zone.messages()),
+                SEE_DASHBOARD);
     }
 
     private Optional<News> state(AvailabilityZone zone) {
@@ -93,12 +86,10 @@ public final class ZoneJudge {
                     tell(
                             new Said(Tone.INFORMATION, messages),
                             name + " works; AWS informs" + messages);
-            case IMPAIRED, UNAVAILABLE, CONSTRAINED, UNKNOWN -> {
-                String state = zone.state().name().toLowerCase(Locale.ROOT);
-                yield tell(
-                        new Said(Tone.WARNING, state + messages),
-                        warning(AwsProblem.Code.CALL_FAILED, cause(zone), SEE_DASHBOARD));
-            }
+            case IMPAIRED, UNAVAILABLE, CONSTRAINED, UNKNOWN ->
+                    tell(
+                            new Said(Tone.WARNING, zone.state().word() + messages),
+                            warning(zone).text());
         };
     }
 
@@ -116,15 +107,9 @@ public final class ZoneJudge {
         boolean unknownZone =
                 !configured.isEmpty() && fault.message().contains("Invalid availability zone");
         return unknownZone
-                ? new AwsProblem(
-                        problem.code(),
-                        problem.cause(),
+                ? problem.withRemedy(
                         "correct aws_availability_zone, or leave it empty to have it discovered")
                 : problem;
-    }
-
-    private static String warning(AwsProblem.Code code, String cause, String remedy) {
-        return "[" + code.warning() + "] " + cause + (remedy.isEmpty() ? "" : "; " + remedy);
     }
 
     private static String label(AvailabilityZone zone) {

@@ -2,7 +2,6 @@ package org.pgwatchdog.vip.aws;
 
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.api.AvailabilityZone;
@@ -27,7 +26,7 @@ enum ZoneState {
 
     /// The zone as a step reports it.
     StepReport report(AvailabilityZone zone) {
-        String state = zone.state().name().toLowerCase(Locale.ROOT);
+        String state = zone.state().word();
         String said = zone.messages().isEmpty() ? "" : ": " + String.join(" ", zone.messages());
         Map<String, String> facts = new LinkedHashMap<>();
         facts.put("zone", zone.name());

@@ -1,6 +1,7 @@
 package org.pgwatchdog.vip.aws.api;
 
 import java.util.List;
+import java.util.Locale;
 
 /// An availability zone as EC2 describes it.
 ///
@@ -20,6 +21,11 @@ public record AvailabilityZone(String name, String id, State state, List<String>
         UNAVAILABLE,
         CONSTRAINED,
         /// A state that was added after this program was written.
-        UNKNOWN
+        UNKNOWN;
+
+        /// The state as EC2 writes it.
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import org.pgwatchdog.vip.aws.AwsVipSettings;
 import org.pgwatchdog.vip.aws.AwsVipSettings.ElasticIpSettings;
+import org.pgwatchdog.vip.aws.HostedRecord;
 import org.pgwatchdog.vip.aws.Route53Settings;
 import org.pgwatchdog.vip.aws.RouteTableSettings;
 import org.pgwatchdog.vip.aws.iam.PolicyStatement.Condition;
@@ -254,7 +255,7 @@ public record LeastPolicy(
     private static List<String> names(Route53Settings dns) {
         String name = dns.record().withoutDot();
         return dns.compareAndSwap()
-                ? List.of(name, dns.record().child("_pgwatchdog").withoutDot())
+                ? List.of(name, new HostedRecord(dns).ownerName().withoutDot())
                 : List.of(name);
     }
 
