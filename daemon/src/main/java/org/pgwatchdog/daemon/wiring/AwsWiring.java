@@ -79,7 +79,7 @@ public final class AwsWiring {
 
     /// The metadata service of this instance; asks nothing yet.
     public static InstanceMetadata metadata(AwsSettings aws) {
-        return new InstanceMetadata(aws.imdsEndpoint().orElse(InstanceMetadata.ADDRESS));
+        return InstanceMetadata.at(aws.imdsEndpoint());
     }
 
     /// Whether the address must be on an interface of this host for these methods to lead anywhere.

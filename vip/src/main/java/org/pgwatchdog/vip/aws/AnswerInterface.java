@@ -1,7 +1,6 @@
 package org.pgwatchdog.vip.aws;
 
 import java.util.Optional;
-import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.imds.InstanceMetadata;
 
 /// Finds the AWS network interface through which this host answers clients in other subnets.
@@ -14,13 +13,7 @@ interface AnswerInterface {
         return (here, deadline) ->
                 device.mac()
                         .filter(mac -> !mac.equals(here.mac()))
-                        .flatMap(mac ->
-                                metadata.text(
-                                                        Discovery.MACS + mac + "/interface-id",
-                                                        deadline.remaining())
-                                                instanceof ApiResult.Done<String>(var id)
-                                        ? Optional.of(id.strip())
-                                        : Optional.empty())
+                        .flatMap(mac -> metadata.interfaceId(mac, deadline.remaining()).answer())
                         .filter(id -> !id.equals(here.interfaceId()));
     }
 }

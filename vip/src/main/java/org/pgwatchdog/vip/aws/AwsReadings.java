@@ -43,7 +43,7 @@ public final class AwsReadings implements AutoCloseable {
     public AwsReadings(
             String region, Optional<URI> imds, Duration apiTimeout, AwsAccess access, Pace pace) {
         this.region = access.search(region);
-        this.metadata = new InstanceMetadata(imds.orElse(InstanceMetadata.ADDRESS));
+        this.metadata = InstanceMetadata.at(imds);
         this.access = access;
         this.pace = pace;
         this.tries = new CallTries(pace, apiTimeout);

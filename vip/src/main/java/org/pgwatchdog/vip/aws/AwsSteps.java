@@ -1,7 +1,6 @@
 package org.pgwatchdog.vip.aws;
 
 import java.net.InetAddress;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -62,8 +61,7 @@ public final class AwsSteps implements AutoCloseable {
         this.settings = settings;
         this.access = access;
         this.pace = pace;
-        URI imds = settings.imds().orElse(InstanceMetadata.ADDRESS);
-        this.metadata = new InstanceMetadata(imds);
+        this.metadata = InstanceMetadata.at(settings.imds());
     }
 
     /// Points the route to the address at the interface, in each of the tables.

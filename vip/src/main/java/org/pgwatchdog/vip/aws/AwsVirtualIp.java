@@ -1,6 +1,5 @@
 package org.pgwatchdog.vip.aws;
 
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,8 +93,7 @@ public final class AwsVirtualIp implements VirtualIp {
         this.meter = new CallMeter(pace);
         this.patience = settings.apiTimeout().dividedBy(PATIENCE_PART);
         this.looks = new LongLooks(pace, patience);
-        URI imds = settings.imds().orElse(InstanceMetadata.ADDRESS);
-        this.metadata = new InstanceMetadata(imds);
+        this.metadata = InstanceMetadata.at(settings.imds());
         this.discovery =
                 new Discovery(
                         metadata,

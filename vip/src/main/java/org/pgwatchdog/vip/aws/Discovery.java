@@ -16,7 +16,7 @@ import org.pgwatchdog.vip.aws.imds.InstanceMetadata;
 /// The network interface is the configured one, otherwise that of `vip_interface`, otherwise the primary one. Only
 /// region and interface are required: with both configured a node works without IMDS.
 public final class Discovery {
-    static final String MACS = "network/interfaces/macs/";
+
     private static final Path DEVICES = Path.of("/sys/class/net");
 
     private final InstanceMetadata metadata;
@@ -50,24 +50,17 @@ public final class Discovery {
 
     /// Makes a dozen reads of milliseconds each.
     ApiResult<Place> find(Deadline deadline) {
-        return region.find(metadata, deadline)
-                .then(foundRegion -> {
-                    if (!interfaceId.isEmpty()) {
-                        return ApiResult.done(
-                                described(foundRegion, interfaceId, mac(deadline), deadline));
-                    }
-                    return ownMac(deadline)
-                            .then(mac ->
-                                    metadata.text(
-                                                    MACS + mac + "/interface-id",
-                                                    deadline.remaining())
-                                            .map(eni ->
-                                                    described(
-                                                            foundRegion,
-                                                            eni,
-                                                            Optional.of(mac),
-                                                            deadline)));
-                });
+        return region.find(metadata, deadline).then(found -> placeIn(found, deadline));
+    }
+
+    private ApiResult<Place> placeIn(Region region, Deadline deadline) {
+        if (!interfaceId.isEmpty()) {
+            return ApiResult.done(described(region, interfaceId, mac(deadline), deadline));
+        }
+        return ownMac(deadline)
+                .then(mac ->
+                        metadata.interfaceId(mac, deadline.remaining())
+                                .map(eni -> described(region, eni, mac, deadline)));
     }
 
     /// Where this node is after another network interface has taken the place of the one that was found: the device of
@@ -78,36 +71,32 @@ public final class Discovery {
         if (!interfaceId.isEmpty()) {
             return Optional.empty();
         }
-        return deviceMac()
-                .filter(mac -> !known.mac().isEmpty() && !mac.equals(known.mac()))
-                .flatMap(mac -> {
-                    String eni = read(MACS + mac + "/interface-id", deadline).strip();
-                    return eni.isEmpty() || eni.equals(known.interfaceId())
-                            ? Optional.empty()
-                            : Optional.of(
-                                    described(
-                                            new Region(known.region(), known.regionOrigin()),
-                                            eni,
-                                            Optional.of(mac),
-                                            deadline));
-                });
-    }
-
-    /// The MAC address of the configured interface, if the metadata know it.
-    private Optional<String> mac(Deadline deadline) {
-        if (!(metadata.lines(MACS, deadline.remaining())
-                instanceof ApiResult.Done<List<String>>(var macs))) {
+        Optional<String> mac =
+                deviceMac().filter(now -> !known.mac().isEmpty() && !now.equals(known.mac()));
+        String eni = mac.isEmpty() ? "" : read(mac.get(), "interface-id", deadline);
+        if (eni.isEmpty() || eni.equals(known.interfaceId())) {
             return Optional.empty();
         }
-        return macs.stream()
+        var same = new Region(known.region(), known.regionOrigin());
+        return Optional.of(described(same, eni, mac.get(), deadline));
+    }
+
+    /// The MAC address of the configured interface; empty if the metadata do not know it.
+    private String mac(Deadline deadline) {
+        return metadata
+                .lines(InstanceMetadata.MACS, deadline.remaining())
+                .answer()
+                .orElse(List.of())
+                .stream()
                 .map(Discovery::withoutSlash)
-                .filter(mac -> read(MACS + mac + "/interface-id", deadline).equals(interfaceId))
-                .findFirst();
+                .filter(mac -> read(mac, "interface-id", deadline).equals(interfaceId))
+                .findFirst()
+                .orElse("");
     }
 
     private ApiResult<String> ownMac(Deadline deadline) {
         Optional<String> ofDevice =
-                deviceMac().filter(mac -> !read(MACS + mac + "/interface-id", deadline).isEmpty());
+                deviceMac().filter(mac -> !read(mac, "interface-id", deadline).isEmpty());
         return ofDevice.isPresent()
                 ? ApiResult.done(ofDevice.get())
                 : metadata.text("mac", deadline.remaining());
@@ -128,39 +117,36 @@ public final class Discovery {
         }
     }
 
-    private Place described(Region region, String eni, Optional<String> mac, Deadline deadline) {
-        String below = mac.map(known -> MACS + known + "/").orElse("");
+    private Place described(Region region, String eni, String mac, Deadline deadline) {
         return new Place(
                 region.name(),
                 read("placement/availability-zone", deadline),
                 read("instance-id", deadline),
-                mac.orElse(""),
+                mac,
                 eni,
-                below.isEmpty() ? "" : read(below + "vpc-id", deadline),
-                below.isEmpty()
-                        ? List.of()
-                        : read(below + "vpc-ipv4-cidr-blocks", deadline)
-                                .lines()
-                                .map(String::strip)
-                                .filter(line -> !line.isEmpty())
-                                .toList(),
-                below.isEmpty() ? "" : read(below + "subnet-ipv4-cidr-block", deadline),
-                below.isEmpty()
-                        ? ""
-                        : read(below + "local-ipv4s", deadline)
-                                .lines()
-                                .findFirst()
-                                .map(String::strip)
-                                .orElse(""),
+                read(mac, "vpc-id", deadline),
+                read(mac, "vpc-ipv4-cidr-blocks", deadline)
+                        .lines()
+                        .map(String::strip)
+                        .filter(line -> !line.isEmpty())
+                        .toList(),
+                read(mac, "subnet-ipv4-cidr-block", deadline),
+                read(mac, "local-ipv4s", deadline)
+                        .lines()
+                        .findFirst()
+                        .map(String::strip)
+                        .orElse(""),
                 region.origin());
+    }
+
+    /// One fact about the interface with this MAC address; empty if either is not known.
+    private String read(String mac, String fact, Deadline deadline) {
+        return mac.isEmpty() ? "" : read(InstanceMetadata.ofInterface(mac, fact), deadline);
     }
 
     /// The text at a path; empty if it cannot be read.
     private String read(String path, Deadline deadline) {
-        return switch (metadata.text(path, deadline.remaining())) {
-            case ApiResult.Done<String>(var text) -> text;
-            case ApiResult.Failed<String> _ -> "";
-        };
+        return metadata.text(path, deadline.remaining()).answer().orElse("");
     }
 
     private static String withoutSlash(String line) {

@@ -31,7 +31,6 @@ public record RegionSearch(String configured, Supplier<Optional<Region>> host) {
         Optional<Region> named = named();
         return named.isPresent()
                 ? ApiResult.done(named.get())
-                : metadata.text("placement/region", deadline.remaining())
-                        .map(name -> new Region(name.strip(), INSTANCE));
+                : metadata.region(deadline.remaining()).map(name -> new Region(name, INSTANCE));
     }
 }

@@ -65,10 +65,8 @@ final class SecondaryAddressPart extends AwsPart {
     /// The addresses of the interface, from the metadata or, if they cannot be read, from the API.
     private ApiResult<List<String>> addresses(Place here, Deadline deadline) {
         if (!here.mac().isEmpty()) {
-            ApiResult<List<String>> seen =
-                    metadata.lines(
-                            "network/interfaces/macs/" + here.mac() + "/local-ipv4s",
-                            deadline.remaining());
+            String path = InstanceMetadata.ofInterface(here.mac(), "local-ipv4s");
+            ApiResult<List<String>> seen = metadata.lines(path, deadline.remaining());
             if (seen instanceof ApiResult.Done<List<String>>) {
                 return seen;
             }

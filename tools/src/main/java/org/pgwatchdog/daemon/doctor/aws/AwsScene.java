@@ -48,7 +48,7 @@ final class AwsScene implements AwsCalls, AutoCloseable {
     AwsScene(AwsSubject subject, TimeBudget time) {
         this.subject = subject;
         this.time = time;
-        this.metadata = new InstanceMetadata(subject.vip().imds().orElse(InstanceMetadata.ADDRESS));
+        this.metadata = InstanceMetadata.at(subject.vip().imds());
         var discovery =
                 new Discovery(
                         metadata, region(), subject.vip().interfaceId(), subject.vip().device());
@@ -149,16 +149,11 @@ final class AwsScene implements AwsCalls, AutoCloseable {
 
     /// The interface through which this host sends its answers, if it is another one and EC2 describes it.
     Optional<NetworkInterface> answering() {
-        Optional<String> mac = subject.answers().mac();
-        if (mac.isEmpty()
-                || !(metadata.text(
-                                "network/interfaces/macs/" + mac.get() + "/interface-id",
-                                share(CheckLimits.METADATA))
-                        instanceof ApiResult.Done<String>(var id))
-                || id.equals(knownInterface().id())) {
-            return Optional.empty();
-        }
-        return new Eni(id).look(this).answer();
+        return subject.answers()
+                .mac()
+                .flatMap(mac -> metadata.interfaceId(mac, share(CheckLimits.METADATA)).answer())
+                .filter(id -> !id.equals(knownInterface().id()))
+                .flatMap(id -> new Eni(id).look(this).answer());
     }
 
     /// The AWS clients for this node's region.

@@ -55,11 +55,7 @@ record RegionCheck(AwsScene scene) {
 
     private Optional<String> instance(TimeBudget time) {
         return scene.metadata()
-                                .text(
-                                        "placement/region",
-                                        CheckLimits.share(time.limit(), CheckLimits.METADATA))
-                        instanceof ApiResult.Done<String>(var own)
-                ? Optional.of(own.strip())
-                : Optional.empty();
+                .region(CheckLimits.share(time.limit(), CheckLimits.METADATA))
+                .answer();
     }
 }

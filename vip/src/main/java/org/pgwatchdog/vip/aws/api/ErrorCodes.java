@@ -103,7 +103,8 @@ public final class ErrorCodes {
         return ofStatus(status);
     }
 
-    private static FaultKind ofStatus(int status) {
+    /// The kind of an error of which only the HTTP status is known.
+    public static FaultKind ofStatus(int status) {
         if (status >= 500) {
             return FaultKind.BUSY;
         }

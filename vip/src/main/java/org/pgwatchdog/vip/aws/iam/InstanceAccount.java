@@ -1,5 +1,7 @@
 package org.pgwatchdog.vip.aws.iam;
 
+import static org.pgwatchdog.vip.aws.imds.InstanceMetadata.ofInterface;
+
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,20 +25,20 @@ public final class InstanceAccount {
     ///
     /// @param imds another address of the metadata
     public static Network network(Optional<URI> imds, Duration limit) {
-        var metadata = new InstanceMetadata(imds.orElse(InstanceMetadata.ADDRESS));
+        var metadata = InstanceMetadata.at(imds);
         var time = new TimeLimit(limit);
-        ApiResult<Network> found =
-                metadata.text("mac", time.remaining())
-                        .map(mac -> "network/interfaces/macs/" + mac)
-                        .then(at ->
-                                metadata.text(at + "/vpc-id", time.remaining())
-                                        .then(vpc ->
-                                                metadata.text(at + "/subnet-id", time.remaining())
-                                                        .map(subnet -> new Network(vpc, subnet))));
-        return switch (found) {
-            case ApiResult.Done<Network>(var network) -> network;
-            case ApiResult.Failed<Network> _ -> Network.UNKNOWN;
-        };
+        return metadata.text("mac", time.remaining())
+                .then(mac -> network(metadata, mac, time))
+                .answer()
+                .orElse(Network.UNKNOWN);
+    }
+
+    private static ApiResult<Network> network(
+            InstanceMetadata metadata, String mac, TimeLimit time) {
+        return metadata.text(ofInterface(mac, "vpc-id"), time.remaining())
+                .then(vpc ->
+                        metadata.text(ofInterface(mac, "subnet-id"), time.remaining())
+                                .map(subnet -> new Network(vpc, subnet)));
     }
 
     /// Blocks for at most the limit.
@@ -44,20 +46,12 @@ public final class InstanceAccount {
     /// @param imds another address of the metadata
     /// @return empty if this is no instance, or the metadata cannot be read
     public static Optional<Arns> find(Optional<URI> imds, Duration limit) {
-        var metadata = new InstanceMetadata(imds.orElse(InstanceMetadata.ADDRESS));
+        var metadata = InstanceMetadata.at(imds);
         var time = new TimeLimit(limit);
-        ApiResult<Arns> found =
-                metadata.text("mac", time.remaining())
-                        .then(mac ->
-                                metadata.text(
-                                        "network/interfaces/macs/" + mac + "/owner-id",
-                                        time.remaining()))
-                        .then(account ->
-                                metadata.text("placement/region", time.remaining())
-                                        .map(region -> new Arns(region, account)));
-        return switch (found) {
-            case ApiResult.Done<Arns>(var arns) -> Optional.of(arns);
-            case ApiResult.Failed<Arns> _ -> Optional.empty();
-        };
+        return metadata.text("mac", time.remaining())
+                .then(mac -> metadata.text(ofInterface(mac, "owner-id"), time.remaining()))
+                .then(account ->
+                        metadata.region(time.remaining()).map(region -> new Arns(region, account)))
+                .answer();
     }
 }

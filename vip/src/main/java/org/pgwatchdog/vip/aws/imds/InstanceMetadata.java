@@ -16,6 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
+import org.pgwatchdog.vip.aws.api.ErrorCodes;
 import org.pgwatchdog.vip.aws.api.FaultKind;
 
 /// A client of IMDSv2 for one instance.
@@ -27,6 +28,9 @@ import org.pgwatchdog.vip.aws.api.FaultKind;
 public final class InstanceMetadata {
     /// The address of the service on every instance.
     public static final URI ADDRESS = URI.create("http://169.254.169.254");
+
+    /// The path that lists the MAC addresses of the network interfaces, each with a slash at its end.
+    public static final String MACS = "network/interfaces/macs/";
 
     /// How long one request may wait for a connection, and for data. The service is in the hypervisor.
     static final Duration REQUEST_MAX = Duration.ofSeconds(1);
@@ -46,6 +50,26 @@ public final class InstanceMetadata {
     public InstanceMetadata(URI address) {
         String text = address.toString();
         this.base = text.endsWith("/") ? text.substring(0, text.length() - 1) : text;
+    }
+
+    /// @param address `aws_endpoint_url_imds`, empty for [#ADDRESS]
+    public static InstanceMetadata at(Optional<URI> address) {
+        return new InstanceMetadata(address.orElse(ADDRESS));
+    }
+
+    /// The path of one fact about a network interface, such as `vpc-id`.
+    public static String ofInterface(String mac, String fact) {
+        return MACS + mac + "/" + fact;
+    }
+
+    /// The id of the network interface with this MAC address.
+    public ApiResult<String> interfaceId(String mac, Duration limit) {
+        return text(ofInterface(mac, "interface-id"), limit);
+    }
+
+    /// The region of this instance.
+    public ApiResult<String> region(Duration limit) {
+        return text("placement/region", limit);
     }
 
     /// The text at a path below `latest/meta-data/`, without surrounding white space.
@@ -155,7 +179,8 @@ public final class InstanceMetadata {
             Answer answer =
                     exchange(verb, path, header, value, (int) Math.max(1, left / 1_000_000));
             if (answer.status() != 200) {
-                return fault(kind(answer.status()), path, "HTTP " + answer.status(), "");
+                return fault(
+                        ErrorCodes.ofStatus(answer.status()), path, "HTTP " + answer.status(), "");
             }
             return answer.body().stripLeading().startsWith("<")
                     ? somethingElse(path)
@@ -208,15 +233,6 @@ public final class InstanceMetadata {
             byte[] bytes = body == null ? new byte[0] : body.readNBytes(ANSWER_BYTES_MAX);
             return new Answer(status, new String(bytes, StandardCharsets.UTF_8));
         }
-    }
-
-    private static FaultKind kind(int status) {
-        return switch (status) {
-            case 401 -> FaultKind.CREDENTIALS;
-            case 403 -> FaultKind.DENIED;
-            case 404 -> FaultKind.NOT_FOUND;
-            default -> status >= 500 ? FaultKind.BUSY : FaultKind.INVALID;
-        };
     }
 
     private static <T> ApiResult<T> fault(
