@@ -1,6 +1,7 @@
 package org.pgwatchdog.vip.aws;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -61,10 +62,7 @@ final class CallMeter {
     synchronized List<CallFigure> figures() {
         var all = new ArrayList<CallFigure>();
         tallies.forEach((action, tally) -> {
-            var buckets = new ArrayList<Long>();
-            for (long bucket : tally.buckets) {
-                buckets.add(bucket);
-            }
+            List<Long> buckets = Arrays.stream(tally.buckets).boxed().toList();
             all.add(new CallFigure(action, tally.calls, tally.errors, buckets, tally.seconds));
         });
         return all;

@@ -58,12 +58,11 @@ record CallTries(Pace pace, Duration callLimit, boolean hurried) {
                 return ApiResult.failed(outOfTime(permit, deadline));
             }
             last = call.apply(new CallTerms(limit, false, permit));
-            if (last instanceof ApiResult.Failed<T>(ApiFault inVain)) {
-                deadline.failed(inVain);
+            if (!(last instanceof ApiResult.Failed<T>(ApiFault fault))) {
+                return last;
             }
-            if (!(last instanceof ApiResult.Failed<T>(ApiFault fault))
-                    || !again(fault.kind(), tries)
-                    || !deadline.pause(pauseAfter(fault.kind(), tries))) {
+            deadline.failed(fault);
+            if (!again(fault.kind(), tries) || !deadline.pause(pauseAfter(fault.kind(), tries))) {
                 return last;
             }
         }
@@ -77,8 +76,7 @@ record CallTries(Pace pace, Duration callLimit, boolean hurried) {
                     case 2 -> callLimit.dividedBy(2);
                     default -> callLimit;
                 };
-        Duration left = deadline.remaining();
-        Duration limit = left.compareTo(patience) < 0 ? left : patience;
+        Duration limit = Deadline.shorter(deadline.remaining(), patience);
         return limit.isZero() ? Duration.ofNanos(1) : limit;
     }
 
@@ -123,26 +121,17 @@ record CallTries(Pace pace, Duration callLimit, boolean hurried) {
     /// A random pause between half of the doubled pause and all of it.
     private Duration jittered(Duration first, Duration longest, int tries) {
         Duration doubled = first.multipliedBy(1L << Math.min(tries - 1, 10));
-        Duration full = doubled.compareTo(longest) < 0 ? doubled : longest;
+        Duration full = Deadline.shorter(doubled, longest);
         return Duration.ofNanos((long) (full.toNanos() * (0.5 + pace.jitter() / 2)));
     }
 
     /// The reason why a call is not made. It names the one before it that took the time, because that is what is wrong.
     private static ApiFault outOfTime(BooleanSupplier permit, Deadline deadline) {
         if (!permit.getAsBoolean()) {
-            return ApiFault.local(
-                    FaultKind.WITHHELD,
-                    "a change",
-                    "at AWS",
-                    "not sent: this node's lease or leadership has ended");
+            return ApiFault.withheld("a change", "at AWS");
         }
         return deadline.lastFault()
                 .filter(fault -> fault.kind() == FaultKind.TIMED_OUT)
-                .orElseGet(() ->
-                        ApiFault.local(
-                                FaultKind.TIMED_OUT,
-                                "all calls",
-                                "together",
-                                "AWS answers, but too slowly: no time is left for the next call"));
+                .orElseGet(ApiFault::noTimeLeft);
     }
 }

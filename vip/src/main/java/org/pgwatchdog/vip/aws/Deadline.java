@@ -47,8 +47,11 @@ final class Deadline {
 
     /// The earlier of this deadline and the end of the limit, counted from now.
     Deadline atMost(Duration limit) {
-        Duration left = remaining();
-        return new Deadline(pace, left.compareTo(limit) < 0 ? left : limit, last);
+        return new Deadline(pace, shorter(remaining(), limit), last);
+    }
+
+    static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
     }
 
     /// Waits before another attempt.

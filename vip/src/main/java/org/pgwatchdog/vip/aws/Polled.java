@@ -27,27 +27,16 @@ record Polled<T>(Optional<T> last, boolean satisfied) {
             Predicate<T> hoped) {
         Optional<T> last = Optional.empty();
         Duration pause = FIRST_PAUSE;
-        while (true) {
-            switch (read.apply(end)) {
-                case ApiResult.Failed<T> _ -> {
-                    return new Polled<>(last, false);
-                }
-                case ApiResult.Done<T>(T answer) -> {
-                    last = Optional.of(answer);
-                    if (hoped.test(answer)) {
-                        return new Polled<>(last, true);
-                    }
-                }
+        while (read.apply(end) instanceof ApiResult.Done<T>(T answer)) {
+            last = Optional.of(answer);
+            if (hoped.test(answer)) {
+                return new Polled<>(last, true);
             }
             if (!end.pause(pause)) {
-                return new Polled<>(last, false);
+                break;
             }
-            pause = longer(pause, pauseMax);
+            pause = Deadline.shorter(pause.multipliedBy(2), pauseMax);
         }
-    }
-
-    private static Duration longer(Duration pause, Duration pauseMax) {
-        Duration twice = pause.multipliedBy(2);
-        return twice.compareTo(pauseMax) < 0 ? twice : pauseMax;
+        return new Polled<>(last, false);
     }
 }

@@ -13,8 +13,7 @@ final class WayWatch implements AutoCloseable {
     /// long `aws_api_timeout` is for slow answers
     /// @param lost told that the way is lost, on another thread
     WayWatch(AwsClients clients, Duration patience, Runnable lost) {
-        Duration first =
-                patience.compareTo(AwsLimits.CONNECT_MAX) < 0 ? patience : AwsLimits.CONNECT_MAX;
+        Duration first = Deadline.shorter(patience, AwsLimits.CONNECT_MAX);
         this.thread =
                 Thread.ofVirtual()
                         .name("aws-way")

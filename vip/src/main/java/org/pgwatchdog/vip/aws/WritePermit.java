@@ -76,10 +76,6 @@ public final class WritePermit implements BooleanSupplier {
         if (!getAsBoolean()) {
             return Duration.ZERO;
         }
-        if (!limited) {
-            return limit;
-        }
-        Duration left = Duration.ofNanos(end - pace.nanos());
-        return left.compareTo(limit) < 0 ? left : limit;
+        return limited ? Deadline.shorter(Duration.ofNanos(end - pace.nanos()), limit) : limit;
     }
 }

@@ -202,12 +202,7 @@ final class AwsScene implements AwsCalls, AutoCloseable {
 
     private <T> ApiResult<T> ask(Duration limit, Function<CallTerms, ApiResult<T>> call) {
         if (left().isZero()) {
-            return ApiResult.failed(
-                    ApiFault.local(
-                            FaultKind.TIMED_OUT,
-                            "all calls",
-                            "together",
-                            "AWS answers, but too slowly: no time is left for the next call"));
+            return ApiResult.failed(ApiFault.noTimeLeft());
         }
         ApiResult<T> first = call.apply(terms(limit));
         if (!(first instanceof ApiResult.Failed<T>(ApiFault fault))

@@ -17,6 +17,24 @@ public record ApiFault(
         return new ApiFault(kind, call, target, kind.name(), message, "");
     }
 
+    /// The error of a change that was not sent, because its permit had ended.
+    public static ApiFault withheld(String call, String target) {
+        return local(
+                FaultKind.WITHHELD,
+                call,
+                target,
+                "not sent: this node's lease or leadership has ended");
+    }
+
+    /// The error of a call that was not made, because those before it have taken all the time.
+    public static ApiFault noTimeLeft() {
+        return local(
+                FaultKind.TIMED_OUT,
+                "all calls",
+                "together",
+                "AWS answers, but too slowly: no time is left for the next call");
+    }
+
     /// Whether it is of one of these kinds.
     public boolean is(FaultKind... kinds) {
         return List.of(kinds).contains(kind);

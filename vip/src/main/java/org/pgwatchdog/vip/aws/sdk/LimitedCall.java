@@ -45,9 +45,7 @@ record LimitedCall(Credentials credentials) {
                     ? timedOut(name, target, "interrupted")
                     : tooLate(name, target, terms);
         }
-        return answer.get() instanceof ApiResult.Failed<T>(ApiFault fault)
-                        && fault.kind() == FaultKind.WITHHELD
-                        && terms.permit().getAsBoolean()
+        return answer.get().failedWith(FaultKind.WITHHELD) && terms.permit().getAsBoolean()
                 ? tooLate(name, target, terms)
                 : answer.get();
     }
@@ -59,20 +57,13 @@ record LimitedCall(Credentials credentials) {
             Function<AwsRequestOverrideConfiguration, T> call) {
         try {
             return ApiResult.done(call.apply(override));
-        } catch (SdkException | UncheckedIOException fault) {
+        } catch (SdkException | UncheckedIOException | PermitInterceptor.Withheld fault) {
             ApiFault what = SdkFaults.of(name, target, fault);
             // EC2 reports an expired session with the same code as a wrong clock.
-            if (what.kind() == FaultKind.CREDENTIALS || what.kind() == FaultKind.CLOCK) {
+            if (what.is(FaultKind.CREDENTIALS, FaultKind.CLOCK)) {
                 credentials.renew();
             }
             return ApiResult.failed(what);
-        } catch (PermitInterceptor.Withheld _) {
-            return ApiResult.failed(
-                    ApiFault.local(
-                            FaultKind.WITHHELD,
-                            name,
-                            target,
-                            "not sent: this node's lease or leadership has ended"));
         }
     }
 

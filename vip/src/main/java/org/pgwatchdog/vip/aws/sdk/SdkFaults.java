@@ -30,11 +30,7 @@ final class SdkFaults {
             return ofAnswer(call, target, answer);
         }
         if (PermitInterceptor.stopped(fault)) {
-            return ApiFault.local(
-                    FaultKind.WITHHELD,
-                    call,
-                    target,
-                    "not sent: this node's lease or leadership has ended");
+            return ApiFault.withheld(call, target);
         }
         return new ApiFault(
                 kindWithoutAnswer(fault),
