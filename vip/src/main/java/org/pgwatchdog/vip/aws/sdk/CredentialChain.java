@@ -8,6 +8,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.SystemPropertyCredentialsProvider;
 import software.amazon.awssdk.core.exception.SdkClientException;
 
 /// Takes credentials from the first place that has some, and then stays with that place, like the SDK's chain. If none
@@ -15,15 +19,39 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 final class CredentialChain implements AwsCredentialsProvider, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialChain.class);
 
-    private final Map<String, AwsCredentialsProvider> places;
+    private final Map<String, AwsCredentialsProvider> places = new LinkedHashMap<>();
+
+    /// False if the operator has named the only place; the error then says why it has none.
     private final boolean severalPlaces;
+
     private volatile @Nullable AwsCredentialsProvider last;
 
-    /// @param places the providers, by the names of their places, in order
-    /// @param severalPlaces false if the operator has named the only place; the error then says why it has none
-    CredentialChain(Map<String, AwsCredentialsProvider> places, boolean severalPlaces) {
-        this.places = places;
-        this.severalPlaces = severalPlaces;
+    /// The places of the SDK, in its order; with `aws_profile` only that profile.
+    ///
+    /// @param roles assumes the roles that profiles and tokens name
+    /// @param refreshed whether the credentials of the instance are renewed in the background
+    CredentialChain(ClientSettings settings, Roles roles, boolean refreshed) {
+        String profile = settings.identity().profile();
+        var profiles = new ProfileCredentials(profile, roles, () -> instance(settings, refreshed));
+        this.severalPlaces = profile.isEmpty();
+        if (severalPlaces) {
+            places.put("system properties", SystemPropertyCredentialsProvider.create());
+            places.put("environment variables", EnvironmentVariableCredentialsProvider.create());
+            places.put("web identity token", new Credentials(roles::byToken));
+            places.put("the profile in ~/.aws", profiles);
+            places.put("the container's role", ContainerCredentialsProvider.create());
+            places.put("the instance profile", instance(settings, refreshed));
+        } else {
+            places.put("the profile " + profile + " in ~/.aws", profiles);
+        }
+    }
+
+    private static AwsCredentialsProvider instance(ClientSettings settings, boolean refreshed) {
+        var instance = InstanceProfileCredentialsProvider.builder();
+        settings.imds().ifPresent(uri -> instance.endpoint(uri.toString()));
+        return instance.asyncCredentialUpdateEnabled(refreshed)
+                .asyncThreadName("aws-credentials")
+                .build();
     }
 
     /// @throws SdkClientException if no place has credentials

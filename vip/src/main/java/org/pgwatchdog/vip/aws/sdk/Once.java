@@ -2,9 +2,10 @@ package org.pgwatchdog.vip.aws.sdk;
 
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /// Creates an object at its first use, and closes it if it was created. Thread-safe.
-final class Once<T extends AutoCloseableQuietly> {
+final class Once<T extends SdkAutoCloseable> {
     private final Supplier<T> maker;
     private @Nullable T made;
 

@@ -14,6 +14,7 @@ import org.pgwatchdog.vip.aws.api.RecordType;
 import software.amazon.awssdk.services.route53.model.AliasTarget;
 import software.amazon.awssdk.services.route53.model.Change;
 import software.amazon.awssdk.services.route53.model.ChangeAction;
+import software.amazon.awssdk.services.route53.model.ChangeBatch;
 import software.amazon.awssdk.services.route53.model.RRType;
 import software.amazon.awssdk.services.route53.model.ResourceRecord;
 import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
@@ -52,7 +53,14 @@ final class RecordForms {
         }
     }
 
-    static Change change(RecordChange wanted) {
+    static ChangeBatch batch(List<RecordChange> changes, String comment) {
+        return ChangeBatch.builder()
+                .comment(comment)
+                .changes(changes.stream().map(RecordForms::change).toList())
+                .build();
+    }
+
+    private static Change change(RecordChange wanted) {
         return Change.builder()
                 .action(ChangeAction.fromValue(wanted.action().name()))
                 .resourceRecordSet(set(wanted))

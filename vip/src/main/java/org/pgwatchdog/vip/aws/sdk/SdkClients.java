@@ -50,11 +50,11 @@ public final class SdkClients implements AwsClients {
     private final ClientSettings settings;
     private final ProxiedHttp http;
     private final Contacts contacts;
-    private final Credentials own = new Credentials(this::chain);
+    private final Credentials own = new Credentials(() -> chain(true));
     private final Credentials tables = new Credentials(this::forTables);
     private final Credentials record = new Credentials(this::forRecord);
-    private final Once<SdkEc2> ec2 = new Once<>(this::makeEc2);
-    private final Once<SdkEc2> routes = new Once<>(this::makeRoutes);
+    private final Once<SdkEc2> ec2 = new Once<>(() -> makeEc2(own));
+    private final Once<SdkEc2> routes = new Once<>(() -> makeEc2(tables));
     private final Once<SdkRoute53> route53 = new Once<>(this::makeRoute53);
     private final Once<SdkSts> sts = new Once<>(this::makeSts);
 
@@ -100,12 +100,9 @@ public final class SdkClients implements AwsClients {
         try (var server = new WarmUpServer(Math.toIntExact(REHEARSAL_MAX.toMillis()))) {
             // The SDK takes no address together with these.
             Ec2ClientBuilder plain = Ec2Client.builder().fipsEnabled(false).dualstackEnabled(false);
-            SdkEc2 ec2Here =
-                    ec2By(plain, Optional.of(server.address()), nobody, new Contacts(http::way));
-            try {
+            try (SdkEc2 ec2Here =
+                    ec2By(plain, Optional.of(server.address()), nobody, new Contacts(http::way))) {
                 rehearse(ec2Here);
-            } finally {
-                ec2Here.close();
             }
         } catch (IOException e) {
             LOG.info("the calls of a takeover were not rehearsed: error={}", e.getMessage());
@@ -137,7 +134,7 @@ public final class SdkClients implements AwsClients {
 
     @Override
     public ApiResult<CredentialsOrigin> credentials(CallTerms terms) {
-        return new LimitedCall(own).make("credentials", "", terms, _ -> places().search());
+        return new LimitedCall(own).make("credentials", "", terms, _ -> search());
     }
 
     @Override
@@ -166,16 +163,8 @@ public final class SdkClients implements AwsClients {
         return http;
     }
 
-    private SdkEc2 makeEc2() {
-        return ec2At(settings.ec2(), own, contacts);
-    }
-
-    private SdkEc2 makeRoutes() {
-        return ec2At(settings.ec2(), tables, contacts);
-    }
-
-    private SdkEc2 ec2At(Optional<URI> endpoint, Credentials credentials, Contacts contacted) {
-        return ec2By(Ec2Client.builder(), endpoint, credentials, contacted);
+    private SdkEc2 makeEc2(Credentials credentials) {
+        return ec2By(Ec2Client.builder(), settings.ec2(), credentials, contacts);
     }
 
     private SdkEc2 ec2By(
@@ -225,13 +214,14 @@ public final class SdkClients implements AwsClients {
                 .build();
     }
 
-    private AwsCredentialsProvider chain() {
-        return places().chain(true);
+    private CredentialChain chain(boolean refreshed) {
+        return new CredentialChain(settings, this::stsClient, refreshed);
     }
 
-    private CredentialPlaces places() {
-        return new CredentialPlaces(
-                settings.imds(), settings.identity().profile(), this::stsClient);
+    private CredentialsOrigin search() {
+        try (CredentialChain chain = chain(false)) {
+            return chain.search();
+        }
     }
 
     private AwsCredentialsProvider forTables() {

@@ -25,25 +25,17 @@ import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.services.ec2.Ec2Client;
 import software.amazon.awssdk.services.ec2.model.DescribeRouteTablesRequest;
 import software.amazon.awssdk.services.ec2.model.Filter;
+import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /// Calls EC2 with the SDK. Thread-safe; owns the client.
-final class SdkEc2 implements Ec2Calls, AutoCloseableQuietly {
+record SdkEc2(Ec2Client client, LimitedCall limited, SignedChanges signed)
+        implements Ec2Calls, SdkAutoCloseable {
     private static final int TABLES_A_PAGE = 100;
     private static final int SUBNETS_A_PAGE = 200;
 
     /// Distinguishes ids of zones from names. Ids begin with a short form of the region that ends with its number:
     /// `use1-az1`, `usw2-lax1-az1`, `use1-wl1-bos-wlz1`. Names begin with the region itself.
     private static final Pattern ZONE_ID = Pattern.compile("[a-z]+[0-9]+-.*|.*-az[0-9]+");
-
-    private final Ec2Client client;
-    private final LimitedCall limited;
-    private final SignedChanges signed;
-
-    SdkEc2(Ec2Client client, LimitedCall limited, SignedChanges signed) {
-        this.client = client;
-        this.limited = limited;
-        this.signed = signed;
-    }
 
     @Override
     public void close() {
@@ -53,19 +45,15 @@ final class SdkEc2 implements Ec2Calls, AutoCloseableQuietly {
 
     @Override
     public ApiResult<List<RouteTable>> routeTables(TableQuery query, CallTerms terms) {
-        return limited.<List<RouteTable>>make(
-                        "DescribeRouteTables", query.text(), terms, o -> pages(query, terms, o))
-                .then(tables ->
-                        tables.size() > TABLES_A_PAGE * AwsLimits.PAGES_MAX
-                                ? ApiResult.failed(
-                                        ApiFault.local(
-                                                FaultKind.INVALID,
-                                                "DescribeRouteTables",
-                                                query.text(),
-                                                "more than "
-                                                        + TABLES_A_PAGE * AwsLimits.PAGES_MAX
-                                                        + " route tables"))
-                                : ApiResult.done(tables));
+        String name = "DescribeRouteTables";
+        int most = TABLES_A_PAGE * AwsLimits.PAGES_MAX;
+        ApiResult<List<RouteTable>> read =
+                limited.make(name, query.text(), terms, o -> pages(query, terms, o));
+        if (read instanceof ApiResult.Done<List<RouteTable>>(var tables) && tables.size() > most) {
+            String why = "more than " + most + " route tables";
+            return ApiResult.failed(ApiFault.local(FaultKind.INVALID, name, query.text(), why));
+        }
+        return read;
     }
 
     private List<RouteTable> pages(
@@ -161,7 +149,7 @@ final class SdkEc2 implements Ec2Calls, AutoCloseableQuietly {
 
     @Override
     public ApiResult<NetworkInterface> networkInterface(String interfaceId, CallTerms terms) {
-        return limited.make(
+        return one(
                         "DescribeNetworkInterfaces",
                         interfaceId,
                         terms,
@@ -171,13 +159,15 @@ final class SdkEc2 implements Ec2Calls, AutoCloseableQuietly {
                                                         .dryRun(dry(terms))
                                                         .overrideConfiguration(o))
                                         .networkInterfaces())
-                .then(all -> only("DescribeNetworkInterfaces", interfaceId, all))
                 .map(Ec2Forms::networkInterface);
     }
 
     @Override
     public ApiResult<List<NetworkInterface>> interfacesWith(
             String vpcId, String address, CallTerms terms) {
+        Filter has = filter("addresses.private-ip-address", address);
+        List<Filter> filters =
+                vpcId.isEmpty() ? List.of(has) : List.of(filter("vpc-id", vpcId), has);
         return limited.make(
                 "DescribeNetworkInterfaces",
                 address,
@@ -185,12 +175,7 @@ final class SdkEc2 implements Ec2Calls, AutoCloseableQuietly {
                 o ->
                         client
                                 .describeNetworkInterfaces(r ->
-                                        r.filters(
-                                                        vpcId.isEmpty()
-                                                                ? List.of(addressFilter(address))
-                                                                : List.of(
-                                                                        filter("vpc-id", vpcId),
-                                                                        addressFilter(address)))
+                                        r.filters(filters)
                                                 .dryRun(dry(terms))
                                                 .overrideConfiguration(o))
                                 .networkInterfaces()
@@ -215,7 +200,7 @@ final class SdkEc2 implements Ec2Calls, AutoCloseableQuietly {
 
     @Override
     public ApiResult<List<String>> vpcCidrs(String vpcId, CallTerms terms) {
-        return limited.make(
+        return one(
                         "DescribeVpcs",
                         vpcId,
                         terms,
@@ -225,7 +210,6 @@ final class SdkEc2 implements Ec2Calls, AutoCloseableQuietly {
                                                         .dryRun(dry(terms))
                                                         .overrideConfiguration(o))
                                         .vpcs())
-                .then(all -> only("DescribeVpcs", vpcId, all))
                 .map(Ec2Forms::cidrs);
     }
 
@@ -273,7 +257,7 @@ final class SdkEc2 implements Ec2Calls, AutoCloseableQuietly {
 
     @Override
     public ApiResult<ElasticAddress> elasticAddress(String allocationId, CallTerms terms) {
-        return limited.make(
+        return one(
                         "DescribeAddresses",
                         allocationId,
                         terms,
@@ -283,7 +267,6 @@ final class SdkEc2 implements Ec2Calls, AutoCloseableQuietly {
                                                         .dryRun(dry(terms))
                                                         .overrideConfiguration(o))
                                         .addresses())
-                .then(all -> only("DescribeAddresses", allocationId, all))
                 .map(Ec2Forms::address);
     }
 
@@ -350,7 +333,7 @@ final class SdkEc2 implements Ec2Calls, AutoCloseableQuietly {
     @Override
     public ApiResult<AvailabilityZone> availabilityZone(String zone, CallTerms terms) {
         boolean byId = ZONE_ID.matcher(zone).matches();
-        return limited.make(
+        return one(
                         "DescribeAvailabilityZones",
                         zone,
                         terms,
@@ -360,7 +343,6 @@ final class SdkEc2 implements Ec2Calls, AutoCloseableQuietly {
                                                         .dryRun(dry(terms))
                                                         .overrideConfiguration(o))
                                         .availabilityZones())
-                .then(all -> only("DescribeAvailabilityZones", zone, all))
                 .map(Ec2Forms::zone);
     }
 
@@ -369,30 +351,24 @@ final class SdkEc2 implements Ec2Calls, AutoCloseableQuietly {
             String target,
             CallTerms terms,
             Function<AwsRequestOverrideConfiguration, ?> call) {
-        return limited.make(
-                name,
-                target,
-                terms,
-                o -> {
-                    var _ = call.apply(o);
-                    return Unit.DONE;
-                });
+        return limited.make(name, target, terms, call).map(_ -> Unit.DONE);
     }
 
-    private static <T> ApiResult<T> only(String call, String id, List<T> all) {
-        return all.size() == 1
-                ? ApiResult.done(all.getFirst())
-                : ApiResult.failed(
-                        ApiFault.local(FaultKind.NOT_FOUND, call, id, "the answer is empty"));
+    /// Makes a call that describes one thing, and answers with a list.
+    private <T> ApiResult<T> one(
+            String name,
+            String id,
+            CallTerms terms,
+            Function<AwsRequestOverrideConfiguration, List<T>> call) {
+        ApiFault none = ApiFault.local(FaultKind.NOT_FOUND, name, id, "the answer is empty");
+        return limited.make(name, id, terms, call)
+                .then(all ->
+                        all.size() == 1 ? ApiResult.done(all.getFirst()) : ApiResult.failed(none));
     }
 
     /// Absent unless it is a dry run, to keep the request short.
     private static @Nullable Boolean dry(CallTerms terms) {
         return terms.dryRun() ? Boolean.TRUE : null;
-    }
-
-    private static Filter addressFilter(String address) {
-        return filter("addresses.private-ip-address", address);
     }
 
     private static Filter filter(String name, String value) {

@@ -15,19 +15,13 @@ import software.amazon.awssdk.services.route53.model.ChangeStatus;
 import software.amazon.awssdk.services.route53.model.RRType;
 import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
 import software.amazon.awssdk.services.route53.model.VPC;
+import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /// Calls Route 53 with the SDK. Thread-safe; owns the client.
-final class SdkRoute53 implements Route53Calls, AutoCloseableQuietly {
+record SdkRoute53(Route53Client client, LimitedCall limited)
+        implements Route53Calls, SdkAutoCloseable {
     /// Reads two record sets, because the second tells whether the first is the only one.
     private static final String TWO = "2";
-
-    private final Route53Client client;
-    private final LimitedCall limited;
-
-    SdkRoute53(Route53Client client, LimitedCall limited) {
-        this.client = client;
-        this.limited = limited;
-    }
 
     @Override
     public void close() {
@@ -72,14 +66,7 @@ final class SdkRoute53 implements Route53Calls, AutoCloseableQuietly {
                 o ->
                         client.changeResourceRecordSets(r ->
                                         r.hostedZoneId(zoneId)
-                                                .changeBatch(b ->
-                                                        b.comment(comment)
-                                                                .changes(
-                                                                        changes.stream()
-                                                                                .map(
-                                                                                        RecordForms
-                                                                                                ::change)
-                                                                                .toList()))
+                                                .changeBatch(RecordForms.batch(changes, comment))
                                                 .overrideConfiguration(o))
                                 .changeInfo()
                                 .id());

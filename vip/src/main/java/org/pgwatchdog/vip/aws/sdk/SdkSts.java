@@ -5,16 +5,10 @@ import org.pgwatchdog.vip.aws.api.CallTerms;
 import org.pgwatchdog.vip.aws.api.CallerIdentity;
 import org.pgwatchdog.vip.aws.api.StsCalls;
 import software.amazon.awssdk.services.sts.StsClient;
+import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /// Calls STS with the SDK. Thread-safe; owns the client.
-final class SdkSts implements StsCalls, AutoCloseableQuietly {
-    private final StsClient client;
-    private final LimitedCall limited;
-
-    SdkSts(StsClient client, LimitedCall limited) {
-        this.client = client;
-        this.limited = limited;
-    }
+record SdkSts(StsClient client, LimitedCall limited) implements StsCalls, SdkAutoCloseable {
 
     @Override
     public void close() {

@@ -30,15 +30,8 @@ final class SignedChanges {
     private final Credentials credentials;
     private final Map<RouteTarget, Signed> ready = new ConcurrentHashMap<>();
 
-    private static final class Signed {
-        private final SdkHttpFullRequest request;
-        private final AwsCredentials by;
-        private final long at = System.nanoTime();
-
-        Signed(SdkHttpFullRequest request, AwsCredentials by) {
-            this.request = request;
-            this.by = by;
-        }
+    /// @param at when it was signed, by `System.nanoTime`
+    private record Signed(SdkHttpFullRequest request, AwsCredentials by, long at) {
 
         boolean isGood(AwsCredentials now) {
             return System.nanoTime() - at < GOOD_FOR.toNanos() && by.equals(now);
@@ -59,7 +52,8 @@ final class SignedChanges {
             Consumer<AwsRequestOverrideConfiguration> call) {
         AwsCredentials by = credentials.resolveCredentials();
         ready.values().removeIf(signed -> !signed.isGood(by));
-        Consumer<SdkHttpFullRequest> keeper = request -> ready.put(change, new Signed(request, by));
+        Consumer<SdkHttpFullRequest> keeper =
+                request -> ready.put(change, new Signed(request, by, System.nanoTime()));
         try {
             call.accept(
                     terms.toBuilder()
