@@ -1,7 +1,6 @@
 package org.pgwatchdog.daemon.cli;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.pgwatchdog.command.time.Task;
@@ -41,6 +40,6 @@ final class StepClock {
     }
 
     private static StepReport failed(Code code, String cause, String remedy) {
-        return new StepReport(List.of(), List.of(new AwsProblem(code, cause, remedy)), false);
+        return StepReport.failed(new AwsProblem(code, cause, remedy));
     }
 }

@@ -2,9 +2,6 @@ package org.pgwatchdog.daemon.cli;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -129,11 +126,10 @@ final class VipCommand implements Callable<Integer> {
 
     private int status(WatchdogSettings settings, VipWiring wiring, boolean aws)
             throws InterruptedException {
-        StepReport host =
-                wiring.address().isEmpty()
-                        ? new StepReport(List.of(), List.of(), false)
-                        : onHost(wiring.address().get().getHostAddress(), wiring.vip().isHeld());
-        StepReport all = host;
+        StepReport all =
+                wiring.address()
+                        .map(address -> onHost(address.getHostAddress(), wiring.vip().isHeld()))
+                        .orElse(StepReport.EMPTY);
         if (aws) {
             StepReport there =
                     StepClock.within(
@@ -147,23 +143,17 @@ final class VipCommand implements Callable<Integer> {
                                                     wiring.address()));
                                 }
                             });
-            all = host.and(there);
+            all = all.and(there);
         }
         return new StepOutput(Objects.requireNonNull(spec), json, Severity.ERROR).print(all);
     }
 
     private static StepReport onHost(String address, boolean here) {
-        Map<String, String> facts = new LinkedHashMap<>();
-        facts.put("method", "host");
-        facts.put("address", address);
-        facts.put("here", String.valueOf(here));
-        return new StepReport(
-                List.of(
-                        new StepReport.Entry(
-                                address + (here ? " is on this host" : " is not on this host"),
-                                facts)),
-                List.of(),
-                false);
+        return StepReport.done(
+                StepReport.Entry.of(address + (here ? " is on this host" : " is not on this host"))
+                        .with("method", "host")
+                        .with("address", address)
+                        .with("here", here));
     }
 
     private int report(VipOutcome outcome) throws IOException {

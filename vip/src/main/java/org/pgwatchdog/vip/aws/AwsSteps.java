@@ -3,23 +3,22 @@ package org.pgwatchdog.vip.aws;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.Region;
 import org.pgwatchdog.vip.VipLease;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.AwsVipSettings.ElasticIpSettings;
+import org.pgwatchdog.vip.aws.StepReport.Entry;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.imds.InstanceMetadata;
 import org.pgwatchdog.vip.dns.DirectLookup;
 import org.pgwatchdog.vip.dns.HostLookup;
 import org.pgwatchdog.vip.dns.NameLookup;
+import org.pgwatchdog.vip.drift.MonitorKind;
 
 /// Single steps around a virtual IP on AWS, for scripts and operators. Each changes or checks one thing, with the same
 /// code that the daemon uses for its virtual IP.
@@ -131,21 +130,20 @@ public final class AwsSteps implements AutoCloseable {
     /// Shows the state of everything that leads a virtual IP, one entry for each item. Only what could not be read is a
     /// problem, because it is normal that nothing leads to a node that is not the leader.
     public StepReport status(AwsVipSettings vip) {
-        return run(
-                Needs.INSTANCE,
-                scene -> {
-                    List<BiFunction<AwsVipSettings, Scene, StepReport>> looks = new ArrayList<>();
-                    vip.routeTable().ifPresent(_ -> looks.add(RouteSteps::status));
-                    if (vip.secondaryAddress()) {
-                        looks.add(AwsSteps::secondary);
-                    }
-                    vip.elasticIp().ifPresent(_ -> looks.add(ElasticIpSteps::status));
-                    vip.route53().ifPresent(_ -> looks.add(RecordSteps::status));
-                    return Task.each(
-                                    "aws-part", looks, looks.size(), look -> look.apply(vip, scene))
-                            .stream()
-                            .reduce(new StepReport(List.of(), List.of()), StepReport::and);
-                });
+        return run(Needs.INSTANCE, scene -> status(vip, scene));
+    }
+
+    private static StepReport status(AwsVipSettings vip, Scene scene) {
+        List<Supplier<StepReport>> looks = new ArrayList<>();
+        vip.routeTable()
+                .ifPresent(of ->
+                        looks.add(new RouteSteps(of, vip.address().orElseThrow(), scene)::show));
+        if (vip.secondaryAddress()) {
+            looks.add(() -> secondary(vip, scene));
+        }
+        vip.elasticIp().ifPresent(of -> looks.add(new ElasticIpSteps(of, scene)::show));
+        vip.route53().ifPresent(of -> looks.add(new RecordSteps(of, scene)::show));
+        return StepReport.each(looks, Supplier::get);
     }
 
     @Override
@@ -211,15 +209,13 @@ public final class AwsSteps implements AutoCloseable {
                 new Eni(eni).look(scene.aws()),
                 found -> {
                     boolean here = found.privateIps().contains(address);
-                    Map<String, String> facts = new LinkedHashMap<>();
-                    facts.put("method", "aws_secondary_ip");
-                    facts.put("address", address);
-                    facts.put("interface", eni);
-                    facts.put("here", String.valueOf(here));
+                    String text = address + (here ? " is" : " is not") + " assigned to " + eni;
                     return StepReport.done(
-                            new StepReport.Entry(
-                                    address + (here ? " is" : " is not") + " assigned to " + eni,
-                                    facts));
+                            Entry.of(text)
+                                    .with("method", MonitorKind.SECONDARY_ADDRESS.method())
+                                    .with("address", address)
+                                    .with("interface", eni)
+                                    .with("here", here));
                 });
     }
 }

@@ -1,7 +1,5 @@
 package org.pgwatchdog.vip.aws;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import org.pgwatchdog.vip.aws.AwsSteps.Scene;
 import org.pgwatchdog.vip.aws.AwsVipSettings.ElasticIpSettings;
 import org.pgwatchdog.vip.aws.StepReport.Entry;
@@ -19,10 +17,8 @@ final class ElasticIpSteps {
         this.part = new ElasticIpPart(eip, scene.caller());
     }
 
-    static StepReport status(AwsVipSettings vip, Scene scene) {
-        var steps = new ElasticIpSteps(vip.elasticIp().orElseThrow(), scene);
-        return StepReport.after(
-                steps.eip.look(scene.aws()), now -> StepReport.done(steps.entry(now, "")));
+    StepReport show() {
+        return StepReport.after(eip.look(scene.aws()), now -> StepReport.done(entry(now, "")));
     }
 
     /// Keeps an existing association with this node, because each move may be charged.
@@ -69,21 +65,22 @@ final class ElasticIpSteps {
     }
 
     private StepReport report(PartOutcome outcome) {
-        Map<String, String> facts = new LinkedHashMap<>();
-        facts.put("method", part.method());
-        facts.put("allocation", eip.id());
-        facts.put("interface", scene.here().interfaceId());
-        return StepReport.of(outcome, facts);
+        return StepReport.of(
+                outcome,
+                text -> entry(text, eip.id()).with("interface", scene.here().interfaceId()));
     }
 
     private Entry entry(ElasticAddress now, String word) {
-        Map<String, String> facts = new LinkedHashMap<>();
-        facts.put("method", part.method());
-        facts.put("allocation", now.allocationId());
-        facts.put("publicIp", now.publicIp());
-        facts.put("interface", now.interfaceId());
-        facts.put("instance", now.instanceId());
-        facts.put("privateIp", now.privateIp());
-        return new Entry(now.text() + " is" + word + " associated with " + now.holder(), facts);
+        return entry(
+                        now.text() + " is" + word + " associated with " + now.holder(),
+                        now.allocationId())
+                .with("publicIp", now.publicIp())
+                .with("interface", now.interfaceId())
+                .with("instance", now.instanceId())
+                .with("privateIp", now.privateIp());
+    }
+
+    private Entry entry(String text, String allocation) {
+        return Entry.of(text).with("method", part.method()).with("allocation", allocation);
     }
 }

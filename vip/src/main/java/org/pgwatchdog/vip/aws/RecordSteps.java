@@ -2,9 +2,7 @@ package org.pgwatchdog.vip.aws;
 
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.AwsSteps.Scene;
@@ -23,39 +21,42 @@ final class RecordSteps {
     private final Scene scene;
     private final Route53Part part;
 
+    /// The address that the record should have; empty if it is not known.
+    private final String value;
+
     RecordSteps(Route53Settings settings, Scene scene) {
         this.settings = settings;
         this.scene = scene;
         this.hosted = new HostedRecord(settings);
         this.part = new Route53Part(settings, scene.caller());
+        this.value = hosted.value(scene.here());
     }
 
-    static StepReport status(AwsVipSettings vip, Scene scene) {
-        var steps = new RecordSteps(vip.route53().orElseThrow(), scene);
+    StepReport show() {
         return StepReport.after(
-                steps.read(steps.value()),
-                record -> StepReport.done(steps.entry(record.map(DnsRecord::text).orElse(""), "")));
+                read(),
+                record -> StepReport.done(entry(record.map(DnsRecord::text).orElse(""), "")));
     }
 
     StepReport upsert(Duration wait) {
-        if (value().isEmpty()) {
-            return StepReport.failed(valueUnknown());
+        if (value.isEmpty()) {
+            return valueUnknown();
         }
         return StepReport.after(
-                part.set(value(), scene.deadline(), scene.permit()),
+                part.set(value, scene.deadline(), scene.permit()),
                 change ->
                         wait.isZero() || change.isEmpty()
-                                ? StepReport.done(entry(value(), ""))
+                                ? StepReport.done(entry(value, ""))
                                 : spread(change, wait));
     }
 
     private StepReport spread(String change, Duration wait) {
         var end = new Deadline(scene.deadline().pace(), wait);
         if (hosted.awaitSync(scene.caller(), change, end, AwsLimits.IN_SYNC_PAUSE_MAX)) {
-            return StepReport.done(entry(value(), " everywhere"));
+            return StepReport.done(entry(value, " everywhere"));
         }
         return new StepReport(
-                List.of(entry(value(), "")),
+                List.of(entry(value, "")),
                 List.of(
                         new AwsProblem(
                                 Code.TIMEOUT,
@@ -69,30 +70,31 @@ final class RecordSteps {
     }
 
     StepReport delete() {
-        if (value().isEmpty()) {
-            return StepReport.failed(valueUnknown());
+        if (value.isEmpty()) {
+            return valueUnknown();
         }
-        return StepReport.of(part.release(scene.here(), scene.deadline()), facts(value()));
+        return StepReport.of(
+                part.release(scene.here(), scene.deadline()), text -> described(text, value));
     }
 
     StepReport check(NameLookup lookup) {
-        String value = value();
+
         if (value.isEmpty()) {
-            return StepReport.failed(valueUnknown());
+            return valueUnknown();
         }
         return StepReport.after(
-                read(value),
+                read(),
                 record -> {
                     if (record.isEmpty()) {
                         return StepReport.failed(missing());
                     }
                     return record.get().says(value)
-                            ? resolved(value, lookup)
-                            : StepReport.failed(otherValue(record.get(), value));
+                            ? resolved(lookup)
+                            : StepReport.failed(otherValue(record.get()));
                 });
     }
 
-    private StepReport resolved(String value, NameLookup lookup) {
+    private StepReport resolved(NameLookup lookup) {
         String wanted = InetAddress.ofLiteral(value).getHostAddress();
         Resolved answer =
                 BackgroundLookup.once(
@@ -105,7 +107,7 @@ final class RecordSteps {
             case Resolved.Found(var all) ->
                     all.stream().allMatch(wanted::equals)
                             ? StepReport.done(entry(value, " and is resolved to it"))
-                            : StepReport.failed(resolvedOtherwise(all, value));
+                            : StepReport.failed(resolvedOtherwise(all));
         };
     }
 
@@ -120,7 +122,7 @@ final class RecordSteps {
                 "create it: pgwatchdog dns upsert; or correct zone and name");
     }
 
-    private AwsProblem otherValue(DnsRecord found, String value) {
+    private AwsProblem otherValue(DnsRecord found) {
         return new AwsProblem(
                 Code.CHANGED,
                 "IP address different from the setting is registered in the resource record set in"
@@ -141,7 +143,7 @@ final class RecordSteps {
                         + " the VPC is associated and has enableDnsSupport");
     }
 
-    private AwsProblem resolvedOtherwise(List<String> found, String value) {
+    private AwsProblem resolvedOtherwise(List<String> found) {
         return new AwsProblem(
                 Code.RESOLVED_OTHERWISE,
                 "IP address which is resolved from domain name does not match the setting: "
@@ -153,32 +155,24 @@ final class RecordSteps {
                 "wait for the TTL of the old record; else check the hosts file and the resolver");
     }
 
-    private static AwsProblem valueUnknown() {
-        return HostedRecord.noValue("name an address");
+    private static StepReport valueUnknown() {
+        return StepReport.failed(HostedRecord.noValue("name an address"));
     }
 
-    private String value() {
-        return hosted.value(scene.here());
-    }
-
-    private ApiResult<Optional<DnsRecord>> read(String value) {
+    private ApiResult<Optional<DnsRecord>> read() {
         return hosted.look(scene.aws(), HostedRecord.type(value));
     }
 
-    private Entry entry(String value, String note) {
-        return new Entry(
-                value.isEmpty()
-                        ? settings.record() + " does not exist"
-                        : settings.record() + " says " + value + note,
-                facts(value));
+    private Entry entry(String says, String note) {
+        String state = says.isEmpty() ? " does not exist" : " says " + says + note;
+        return described(settings.record() + state, says);
     }
 
-    private Map<String, String> facts(String value) {
-        Map<String, String> facts = new LinkedHashMap<>();
-        facts.put("method", part.method());
-        facts.put("zone", settings.zoneId());
-        facts.put("record", settings.record().text());
-        facts.put("value", value);
-        return facts;
+    private Entry described(String text, String says) {
+        return Entry.of(text)
+                .with("method", part.method())
+                .with("zone", settings.zoneId())
+                .with("record", settings.record())
+                .with("value", says);
     }
 }

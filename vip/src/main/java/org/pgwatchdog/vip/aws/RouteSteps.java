@@ -2,11 +2,9 @@ package org.pgwatchdog.vip.aws;
 
 import java.net.InetAddress;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.AwsSteps.Scene;
 import org.pgwatchdog.vip.aws.StepReport.Entry;
@@ -15,6 +13,7 @@ import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.FaultKind;
 import org.pgwatchdog.vip.aws.api.RouteTable;
 import org.pgwatchdog.vip.aws.api.TableQuery;
+import org.pgwatchdog.vip.drift.MonitorKind;
 
 /// The steps of [AwsSteps] with route tables. Each table is handled separately and gives one entry or problem.
 final class RouteSteps {
@@ -28,11 +27,6 @@ final class RouteSteps {
         this.routes = new RouteTables(settings, vip);
         this.cidr = routes.cidr();
         this.scene = scene;
-    }
-
-    static StepReport status(AwsVipSettings vip, Scene scene) {
-        return new RouteSteps(vip.routeTable().orElseThrow(), vip.address().orElseThrow(), scene)
-                .show();
     }
 
     StepReport replace() {
@@ -69,12 +63,10 @@ final class RouteSteps {
         for (TableOutcome outcome : outcomes.values()) {
             outcome.problem().ifPresent(problems::add);
             if (outcome.set()) {
+                String note = outcome.proven() ? "" : " (not read back)";
                 entries.add(
-                        entry(
-                                outcome.tableId(),
-                                scene.here().interfaceId(),
-                                outcome.proven() ? "" : " (not read back)",
-                                Map.of("proven", String.valueOf(outcome.proven()))));
+                        entry(outcome.tableId(), scene.here().interfaceId(), note)
+                                .with("proven", outcome.proven()));
             }
         }
         return new StepReport(entries, problems);
@@ -92,18 +84,13 @@ final class RouteSteps {
 
     private Entry shown(RouteTable table) {
         Optional<RouteTable.Route> route = table.routeTo(cidr);
-        Map<String, String> facts = new LinkedHashMap<>();
-        facts.put("vpc", table.vpcId());
-        facts.put("main", String.valueOf(table.main()));
-        facts.put("instance", route.map(RouteTable.Route::instanceId).orElse(""));
-        facts.put(
-                "state",
-                route.map(found -> found.blackhole() ? "blackhole" : "active").orElse("missing"));
-        return entry(
-                table.id(),
-                route.map(RouteTable.Route::text).orElse("no route"),
-                table.main() ? " (main table)" : "",
-                facts);
+        String state =
+                route.map(found -> found.blackhole() ? "blackhole" : "active").orElse("missing");
+        return entry(table, table.main() ? " (main table)" : "")
+                .with("vpc", table.vpcId())
+                .with("main", table.main())
+                .with("instance", route.map(RouteTable.Route::instanceId).orElse(""))
+                .with("state", state);
     }
 
     StepReport check() {
@@ -138,34 +125,31 @@ final class RouteSteps {
     }
 
     StepReport delete() {
-        return StepReport.after(
-                read(),
-                tables ->
-                        Task.each("aws-part", tables, AwsLimits.PARALLEL_TABLES_MAX, this::deleted)
-                                .stream()
-                                .reduce(new StepReport(List.of(), List.of()), StepReport::and));
+        return StepReport.after(read(), tables -> StepReport.each(tables, this::deleted));
     }
 
     private StepReport deleted(RouteTable table) {
-        String target = table.routeTo(cidr).map(RouteTable.Route::text).orElse("no route");
         if (!routes.names(table, scene.here().interfaceId())) {
-            return StepReport.done(
-                    entry(table.id(), target, " (left alone)", Map.of("deleted", "false")));
+            return StepReport.done(entry(table, " (left alone)").with("deleted", false));
         }
-        Entry deleted = entry(table.id(), target, " (deleted)", Map.of("deleted", "true"));
         return routes.release(scene.aws(), table.id())
                 .map(StepReport::failed)
-                .orElse(StepReport.done(deleted));
+                .orElse(StepReport.done(entry(table, " (deleted)").with("deleted", true)));
     }
 
-    private Entry entry(String table, String target, String note, Map<String, String> more) {
-        Map<String, String> facts = new LinkedHashMap<>();
-        facts.put("method", "aws_route_table");
-        facts.put("table", table);
-        facts.put("destination", cidr);
-        facts.put("target", target);
-        facts.putAll(more);
-        return new Entry(table + " " + cidr + " -> " + target + note, facts);
+    private Entry entry(RouteTable table, String note) {
+        return entry(
+                table.id(),
+                table.routeTo(cidr).map(RouteTable.Route::text).orElse("no route"),
+                note);
+    }
+
+    private Entry entry(String table, String target, String note) {
+        return Entry.of(table + " " + cidr + " -> " + target + note)
+                .with("method", MonitorKind.ROUTE.method())
+                .with("table", table)
+                .with("destination", cidr)
+                .with("target", target);
     }
 
     private ApiResult<List<RouteTable>> read() {

@@ -1,8 +1,6 @@
 package org.pgwatchdog.vip.aws;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.api.AvailabilityZone;
 
@@ -28,13 +26,12 @@ enum ZoneState {
     StepReport report(AvailabilityZone zone) {
         String state = zone.state().word();
         String said = zone.messages().isEmpty() ? "" : ": " + String.join(" ", zone.messages());
-        Map<String, String> facts = new LinkedHashMap<>();
-        facts.put("zone", zone.name());
-        facts.put("zoneId", zone.id());
-        facts.put("state", state);
-        facts.put("message", String.join(" ", zone.messages()));
         var entry =
-                new StepReport.Entry(zone.name() + " (" + zone.id() + ") " + state + said, facts);
+                StepReport.Entry.of(zone.name() + " (" + zone.id() + ") " + state + said)
+                        .with("zone", zone.name())
+                        .with("zoneId", zone.id())
+                        .with("state", state)
+                        .with("message", String.join(" ", zone.messages()));
         List<AwsProblem> problems =
                 switch (this) {
                     case WELL -> List.of();
