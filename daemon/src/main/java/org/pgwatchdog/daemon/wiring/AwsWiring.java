@@ -117,16 +117,11 @@ public final class AwsWiring {
 
     /// What is configured of route tables, whether or not `vip_method` has them.
     public static RouteTableSettings routeTable(AwsSettings.RouteTable of) {
-        int equals = of.tag().indexOf('=');
+
         return new RouteTableSettings(
                 of.tableIds(),
                 of.vpcId(),
-                equals < 0
-                        ? Optional.empty()
-                        : Optional.of(
-                                new TableQuery.ByTag(
-                                        of.tag().substring(0, equals),
-                                        of.tag().substring(equals + 1))),
+                TableQuery.ByTag.parse(of.tag()),
                 of.createMissingRoute(),
                 of.deleteRouteOnRelease(),
                 of.fixSourceDestCheck());

@@ -1,16 +1,13 @@
 package org.pgwatchdog.daemon.cli;
 
-import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.vip.AddressVirtualIp;
 import org.pgwatchdog.vip.AddressVirtualIpSettings;
 import org.pgwatchdog.vip.ConfigProblem;
-import org.pgwatchdog.vip.VipOutcome;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -108,7 +105,7 @@ final class AddressCommand extends CommandGroup {
 
         @Override
         public Integer call() throws Exception {
-            return report(spec, target.address().acquire(LIMIT));
+            return VipAccess.report(spec, target.address().acquire(LIMIT));
         }
     }
 
@@ -129,17 +126,7 @@ final class AddressCommand extends CommandGroup {
 
         @Override
         public Integer call() throws Exception {
-            return report(spec, target.address().releaseFromDevice(LIMIT));
+            return VipAccess.report(spec, target.address().releaseFromDevice(LIMIT));
         }
-    }
-
-    private static int report(@Nullable CommandSpec spec, VipOutcome outcome) throws IOException {
-        if (!outcome.succeeded()) {
-            throw new IOException(outcome.detail());
-        }
-        var out = Objects.requireNonNull(spec).commandLine().getOut();
-        out.println(outcome.detail());
-        out.flush();
-        return 0;
     }
 }

@@ -1,10 +1,7 @@
 package org.pgwatchdog.daemon.cli;
 
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.AwsSettings;
-import org.pgwatchdog.vip.aws.AwsSteps;
-import org.pgwatchdog.vip.aws.StepReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -43,12 +40,12 @@ final class AzCommand extends CommandGroup {
         private @Nullable String zone;
 
         @Override
-        Function<AwsSteps, StepReport> step(AwsOptions options) throws BadConfiguration {
+        Step step(AwsOptions options) throws BadConfiguration {
             String which =
                     zone == null
                             ? options.configured().map(AwsSettings::availabilityZone).orElse("")
                             : Shape.AVAILABILITY_ZONE.check("--az", zone);
-            return steps -> steps.checkZone(which);
+            return Step.of(steps -> steps.checkZone(which));
         }
     }
 }

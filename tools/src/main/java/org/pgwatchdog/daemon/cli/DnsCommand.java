@@ -3,11 +3,8 @@ package org.pgwatchdog.daemon.cli;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.vip.aws.AwsSteps;
 import org.pgwatchdog.vip.aws.Route53Settings;
-import org.pgwatchdog.vip.aws.StepReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -61,18 +58,13 @@ final class DnsCommand extends CommandGroup {
         private int waitSeconds;
 
         @Override
-        Duration extraTime() throws BadConfiguration {
+        Step step(AwsOptions options) throws BadConfiguration {
+            Route53Settings settings = record.settings(options);
             if (waitSeconds < 0 || waitSeconds > WAIT_SECONDS_MAX) {
                 throw Shape.bad("--wait", "" + waitSeconds, "0 to " + WAIT_SECONDS_MAX);
             }
-            return Duration.ofSeconds(waitSeconds);
-        }
-
-        @Override
-        Function<AwsSteps, StepReport> step(AwsOptions options) throws BadConfiguration {
-            Route53Settings settings = record.settings(options);
-            Duration wait = extraTime();
-            return steps -> steps.upsertRecord(settings, wait);
+            Duration wait = Duration.ofSeconds(waitSeconds);
+            return new Step("", wait, steps -> steps.upsertRecord(settings, wait));
         }
     }
 
@@ -93,9 +85,9 @@ final class DnsCommand extends CommandGroup {
         @Mixin private RecordOptions record = new RecordOptions();
 
         @Override
-        Function<AwsSteps, StepReport> step(AwsOptions options) throws BadConfiguration {
+        Step step(AwsOptions options) throws BadConfiguration {
             Route53Settings settings = record.settings(options);
-            return steps -> steps.deleteRecord(settings);
+            return Step.of(steps -> steps.deleteRecord(settings));
         }
     }
 
@@ -127,11 +119,11 @@ final class DnsCommand extends CommandGroup {
         private @Nullable String resolver;
 
         @Override
-        Function<AwsSteps, StepReport> step(AwsOptions options) throws BadConfiguration {
+        Step step(AwsOptions options) throws BadConfiguration {
             Route53Settings configured = record.settings(options);
             Route53Settings settings =
                     resolver == null ? configured : configured.askedOf(server(resolver));
-            return steps -> steps.checkRecord(settings);
+            return Step.of(steps -> steps.checkRecord(settings));
         }
 
         /// Parses an IPv4 address with an optional port, or an IPv6 address without one.

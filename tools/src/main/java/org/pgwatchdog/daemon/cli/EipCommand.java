@@ -1,11 +1,8 @@
 package org.pgwatchdog.daemon.cli;
 
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.vip.aws.AwsSteps;
 import org.pgwatchdog.vip.aws.AwsVipSettings.ElasticIpSettings;
-import org.pgwatchdog.vip.aws.StepReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -83,14 +80,9 @@ final class EipCommand extends CommandGroup {
         @Mixin private Address address = new Address();
 
         @Override
-        String interfaceId() throws BadConfiguration {
-            return address.eni.id();
-        }
-
-        @Override
-        Function<AwsSteps, StepReport> step(AwsOptions options) throws BadConfiguration {
+        Step step(AwsOptions options) throws BadConfiguration {
             ElasticIpSettings settings = address.settings(options);
-            return steps -> steps.associate(settings);
+            return Step.on(address.eni, steps -> steps.associate(settings));
         }
     }
 
@@ -112,14 +104,9 @@ final class EipCommand extends CommandGroup {
         @Mixin private Address address = new Address();
 
         @Override
-        String interfaceId() throws BadConfiguration {
-            return address.eni.id();
-        }
-
-        @Override
-        Function<AwsSteps, StepReport> step(AwsOptions options) throws BadConfiguration {
+        Step step(AwsOptions options) throws BadConfiguration {
             ElasticIpSettings settings = address.settings(options);
-            return steps -> steps.disassociate(settings);
+            return Step.on(address.eni, steps -> steps.disassociate(settings));
         }
     }
 
@@ -140,14 +127,9 @@ final class EipCommand extends CommandGroup {
         @Mixin private Address address = new Address();
 
         @Override
-        String interfaceId() throws BadConfiguration {
-            return address.eni.id();
-        }
-
-        @Override
-        Function<AwsSteps, StepReport> step(AwsOptions options) throws BadConfiguration {
+        Step step(AwsOptions options) throws BadConfiguration {
             ElasticIpSettings settings = address.settings(options);
-            return steps -> steps.checkElasticIp(settings);
+            return Step.on(address.eni, steps -> steps.checkElasticIp(settings));
         }
     }
 }

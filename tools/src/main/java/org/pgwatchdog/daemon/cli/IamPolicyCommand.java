@@ -1,13 +1,10 @@
 package org.pgwatchdog.daemon.cli;
 
 import com.google.gson.GsonBuilder;
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.AwsSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.VipMethod;
+import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.wiring.AwsWiring;
 import org.pgwatchdog.daemon.witness.WitnessPolicy;
 import org.pgwatchdog.vip.Region;
@@ -207,43 +205,42 @@ final class IamPolicyCommand implements Callable<Integer> {
     }
 
     private static String document(List<PolicyStatement> statements) {
-        var all = new JsonArray();
-        statements.stream().map(IamPolicyCommand::statement).forEach(all::add);
-        var document = new JsonObject();
-        document.addProperty("Version", "2012-10-17");
-        document.add("Statement", all);
+        JsonOut document =
+                new JsonOut()
+                        .put("Version", "2012-10-17")
+                        .put(
+                                "Statement",
+                                statements.stream().map(IamPolicyCommand::statement).toList());
         return new GsonBuilder()
                 .setPrettyPrinting()
                 .disableHtmlEscaping()
                 .create()
-                .toJson(document);
+                .toJson(document.tree());
     }
 
-    private static JsonObject statement(PolicyStatement statement) {
-        var one = new JsonObject();
-        one.addProperty("Sid", statement.sid());
-        one.addProperty("Effect", "Allow");
-        one.add("Action", texts(statement.actions()));
-        one.add("Resource", texts(statement.resources()));
-        if (!statement.conditions().isEmpty()) {
-            var conditions = new JsonObject();
-            for (PolicyStatement.Condition each : statement.conditions()) {
-                if (!conditions.has(each.operator())) {
-                    conditions.add(each.operator(), new JsonObject());
-                }
-                conditions.getAsJsonObject(each.operator()).add(each.key(), texts(each.values()));
-            }
-            one.add("Condition", conditions);
+    private static JsonOut statement(PolicyStatement statement) {
+        JsonOut one =
+                new JsonOut()
+                        .put("Sid", statement.sid())
+                        .put("Effect", "Allow")
+                        .put("Action", texts(statement.actions()))
+                        .put("Resource", texts(statement.resources()));
+        if (statement.conditions().isEmpty()) {
+            return one;
         }
-        return one;
+        var byOperator = new LinkedHashMap<String, JsonOut>();
+        for (PolicyStatement.Condition each : statement.conditions()) {
+            byOperator
+                    .computeIfAbsent(each.operator(), _ -> new JsonOut())
+                    .put(each.key(), texts(each.values()));
+        }
+        var conditions = new JsonOut();
+        byOperator.forEach(conditions::put);
+        return one.put("Condition", conditions);
     }
 
-    private static JsonElement texts(List<String> values) {
-        if (values.size() == 1) {
-            return new JsonPrimitive(values.getFirst());
-        }
-        var all = new JsonArray();
-        values.forEach(all::add);
-        return all;
+    /// A single text stands without a list around it.
+    private static Object texts(List<String> values) {
+        return values.size() == 1 ? values.getFirst() : values;
     }
 }

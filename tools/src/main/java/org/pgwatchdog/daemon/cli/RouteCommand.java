@@ -1,10 +1,7 @@
 package org.pgwatchdog.daemon.cli;
 
 import java.net.InetAddress;
-import java.util.function.Function;
-import org.pgwatchdog.vip.aws.AwsSteps;
 import org.pgwatchdog.vip.aws.RouteTableSettings;
-import org.pgwatchdog.vip.aws.StepReport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,15 +57,10 @@ final class RouteCommand extends CommandGroup {
         private boolean create;
 
         @Override
-        String interfaceId() throws BadConfiguration {
-            return eni.id();
-        }
-
-        @Override
-        Function<AwsSteps, StepReport> step(AwsOptions options) throws BadConfiguration {
+        Step step(AwsOptions options) throws BadConfiguration {
             RouteTableSettings which = tables.tables(options, create);
             InetAddress vip = tables.vip(options);
-            return steps -> steps.replaceRoutes(which, vip);
+            return Step.on(eni, steps -> steps.replaceRoutes(which, vip));
         }
     }
 
@@ -91,10 +83,10 @@ final class RouteCommand extends CommandGroup {
         }
 
         @Override
-        Function<AwsSteps, StepReport> step(AwsOptions options) throws BadConfiguration {
+        Step step(AwsOptions options) throws BadConfiguration {
             RouteTableSettings which = tables.tables(options, false);
             InetAddress vip = tables.vip(options);
-            return steps -> steps.showRoutes(which, vip);
+            return Step.of(steps -> steps.showRoutes(which, vip));
         }
     }
 
@@ -118,15 +110,10 @@ final class RouteCommand extends CommandGroup {
         @Mixin private InterfaceOption eni = new InterfaceOption();
 
         @Override
-        String interfaceId() throws BadConfiguration {
-            return eni.id();
-        }
-
-        @Override
-        Function<AwsSteps, StepReport> step(AwsOptions options) throws BadConfiguration {
+        Step step(AwsOptions options) throws BadConfiguration {
             RouteTableSettings which = tables.tables(options, false);
             InetAddress vip = tables.vip(options);
-            return steps -> steps.checkRoutes(which, vip);
+            return Step.on(eni, steps -> steps.checkRoutes(which, vip));
         }
     }
 
@@ -151,15 +138,10 @@ final class RouteCommand extends CommandGroup {
         @Mixin private InterfaceOption eni = new InterfaceOption();
 
         @Override
-        String interfaceId() throws BadConfiguration {
-            return eni.id();
-        }
-
-        @Override
-        Function<AwsSteps, StepReport> step(AwsOptions options) throws BadConfiguration {
+        Step step(AwsOptions options) throws BadConfiguration {
             RouteTableSettings which = tables.tables(options, false);
             InetAddress vip = tables.vip(options);
-            return steps -> steps.deleteRoutes(which, vip);
+            return Step.on(eni, steps -> steps.deleteRoutes(which, vip));
         }
     }
 }

@@ -19,8 +19,23 @@ abstract class StepCommand implements Callable<Integer> {
 
     @Spec private @Nullable CommandSpec spec;
 
+    /// A step whose options are valid.
+    ///
+    /// @param interfaceId the network interface for which it is made; if empty, the configured one or that of this instance
+    /// @param extraTime the time that it may take beyond the time-out
+    record Step(String interfaceId, Duration extraTime, Function<AwsSteps, StepReport> work) {
+        static Step of(Function<AwsSteps, StepReport> work) {
+            return new Step("", Duration.ZERO, work);
+        }
+
+        static Step on(InterfaceOption eni, Function<AwsSteps, StepReport> work)
+                throws BadConfiguration {
+            return new Step(eni.id(), Duration.ZERO, work);
+        }
+    }
+
     /// Creates the step from the options, after validating them.
-    abstract Function<AwsSteps, StepReport> step(AwsOptions options) throws BadConfiguration;
+    abstract Step step(AwsOptions options) throws BadConfiguration;
 
     /// Whether the step changes anything. One that does not takes what no option says from the files of this host; one
     /// that does takes it only from files that are named, so that nobody moves the virtual IP by a line cut short.
@@ -28,7 +43,7 @@ abstract class StepCommand implements Callable<Integer> {
         return true;
     }
 
-    private Function<AwsSteps, StepReport> step() throws BadConfiguration {
+    private Step step() throws BadConfiguration {
         try {
             return step(aws);
         } catch (BadConfiguration.Missing missing) {
@@ -39,16 +54,6 @@ abstract class StepCommand implements Callable<Integer> {
         }
     }
 
-    /// The network interface for which the step is made; if empty, the configured one or that of this instance.
-    String interfaceId() throws BadConfiguration {
-        return "";
-    }
-
-    /// The time that the step may take beyond the time-out.
-    Duration extraTime() throws BadConfiguration {
-        return Duration.ZERO;
-    }
-
     /// Which problems count as warnings.
     Severity severity(AwsOptions options) throws BadConfiguration {
         return Severity.ERROR;
@@ -56,17 +61,17 @@ abstract class StepCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() throws Exception {
-        Function<AwsSteps, StepReport> step = step();
+        Step step = step();
         Severity severity = severity(aws);
-        AwsSteps steps = aws.steps(interfaceId());
+        AwsSteps steps = aws.steps(step.interfaceId());
         StepReport report;
         try (var _ = Terminal.waiting("waiting for AWS")) {
             report =
                     StepClock.within(
-                            aws.timeout().plus(extraTime()),
+                            aws.timeout().plus(step.extraTime()),
                             () -> {
                                 try (steps) {
-                                    return step.apply(steps);
+                                    return step.work().apply(steps);
                                 }
                             });
         }

@@ -1,9 +1,8 @@
 package org.pgwatchdog.daemon.cli;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.vip.aws.AwsProblem;
 import org.pgwatchdog.vip.aws.StepReport;
 import picocli.CommandLine;
@@ -71,27 +70,27 @@ record StepOutput(CommandSpec spec, boolean json, Severity severity) {
         };
     }
 
-    private JsonObject document(StepReport report) {
-        var results = new JsonArray();
-        for (StepReport.Entry entry : report.entries()) {
-            var facts = new JsonObject();
-            entry.facts().forEach(facts::addProperty);
-            results.add(facts);
-        }
-        var problems = new JsonArray();
-        for (AwsProblem problem : report.problems()) {
-            boolean warning = isWarning(problem, report);
-            var one = new JsonObject();
-            one.addProperty("code", warning ? problem.code().warning() : problem.code().number());
-            one.addProperty("kind", problem.kind().map(Enum::name).orElse(problem.code().name()));
-            one.addProperty("cause", problem.cause());
-            one.addProperty("remedy", problem.remedy());
-            problems.add(one);
-        }
-        var document = new JsonObject();
-        document.addProperty("code", code(report));
-        document.add("results", results);
-        document.add("problems", problems);
-        return document;
+    private JsonOut document(StepReport report) {
+        return new JsonOut()
+                .put("code", code(report))
+                .put("results", report.entries().stream().map(StepOutput::result).toList())
+                .put(
+                        "problems",
+                        report.problems().stream().map(one -> problem(one, report)).toList());
+    }
+
+    private static JsonOut result(StepReport.Entry entry) {
+        var facts = new JsonOut();
+        entry.facts().forEach(facts::put);
+        return facts;
+    }
+
+    private JsonOut problem(AwsProblem problem, StepReport report) {
+        AwsProblem.Code code = problem.code();
+        return new JsonOut()
+                .put("code", isWarning(problem, report) ? code.warning() : code.number())
+                .put("kind", problem.kind().map(Enum::name).orElse(code.name()))
+                .put("cause", problem.cause())
+                .put("remedy", problem.remedy());
     }
 }

@@ -46,29 +46,14 @@ final class TableOptions {
         private @Nullable String tag;
 
         private RouteTableSettings settings(boolean create) throws BadConfiguration {
-            if (tables != null) {
-                for (String table : tables) {
-                    Shape.TABLE.check("--tables", table);
-                }
-                return new RouteTableSettings(tables, "", Optional.empty(), create, true, false);
+            List<String> ids = tables == null ? List.of() : tables;
+            for (String id : ids) {
+                Shape.TABLE.check("--tables", id);
             }
-            if (vpc != null) {
-                return new RouteTableSettings(
-                        List.of(),
-                        Shape.VPC.check("--vpc", vpc),
-                        Optional.empty(),
-                        create,
-                        true,
-                        false);
-            }
-            String text = Shape.TAG.check("--tag", String.valueOf(tag));
-            int equals = text.indexOf('=');
             return new RouteTableSettings(
-                    List.of(),
-                    "",
-                    Optional.of(
-                            new TableQuery.ByTag(
-                                    text.substring(0, equals), text.substring(equals + 1))),
+                    ids,
+                    vpc == null ? "" : Shape.VPC.check("--vpc", vpc),
+                    TableQuery.ByTag.parse(tag == null ? "" : Shape.TAG.check("--tag", tag)),
                     create,
                     true,
                     false);

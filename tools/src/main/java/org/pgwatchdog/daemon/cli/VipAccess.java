@@ -1,12 +1,17 @@
 package org.pgwatchdog.daemon.cli;
 
+import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.daemon.wiring.VipWiring;
 import org.pgwatchdog.vip.ConfigProblem;
+import org.pgwatchdog.vip.VipOutcome;
+import picocli.CommandLine.Model.CommandSpec;
 
-/// Gives access to the configured virtual IP for commands that work without a daemon.
+/// Gives access to the configured virtual IP for commands that work without a daemon, and prints their results.
 final class VipAccess {
     private VipAccess() {}
 
@@ -31,6 +36,23 @@ final class VipAccess {
         } catch (StartupFailure wrong) {
             return List.of(String.valueOf(wrong.getMessage()));
         }
+    }
+
+    /// Prints a success, and returns its exit code.
+    ///
+    /// @throws IOException if it is a failure
+    static int report(@Nullable CommandSpec spec, VipOutcome outcome) throws IOException {
+        if (!outcome.succeeded()) {
+            throw new IOException(outcome.detail());
+        }
+        return say(spec, outcome.detail());
+    }
+
+    static int say(@Nullable CommandSpec spec, String text) {
+        var out = Objects.requireNonNull(spec).commandLine().getOut();
+        out.println(text);
+        out.flush();
+        return 0;
     }
 
     private static List<String> fatalTextsOf(VipWiring wiring) {

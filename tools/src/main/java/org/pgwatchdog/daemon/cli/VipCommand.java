@@ -83,17 +83,18 @@ final class VipCommand implements Callable<Integer> {
         return switch (Objects.requireNonNull(action)) {
             case up -> {
                 RunningDaemon.of(settings).mayRaise(force);
-                yield report(raised(wiring.vip(), limit));
+                yield VipAccess.report(spec, raised(wiring.vip(), limit));
             }
             case down -> {
                 RunningDaemon.of(settings).mayDrop(force);
                 Optional<Duration> stays = stays(settings);
                 yield stays.isPresent() && !force
-                        ? say(
+                        ? VipAccess.say(
+                                spec,
                                 "the daemon is being restarted, so the virtual IP stays here for "
                                         + stays.get().toMillis()
                                         + " ms at most")
-                        : report(wiring.vip().release(limit));
+                        : VipAccess.report(spec, wiring.vip().release(limit));
             }
             case status -> status(settings, wiring, aws);
         };
@@ -154,19 +155,5 @@ final class VipCommand implements Callable<Integer> {
                         .with("method", "host")
                         .with("address", address)
                         .with("here", here));
-    }
-
-    private int report(VipOutcome outcome) throws IOException {
-        if (!outcome.succeeded()) {
-            throw new IOException(outcome.detail());
-        }
-        return say(outcome.detail());
-    }
-
-    private int say(String text) {
-        var out = Objects.requireNonNull(spec).commandLine().getOut();
-        out.println(text);
-        out.flush();
-        return 0;
     }
 }

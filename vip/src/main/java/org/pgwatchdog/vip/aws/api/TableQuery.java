@@ -1,6 +1,7 @@
 package org.pgwatchdog.vip.aws.api;
 
 import java.util.List;
+import java.util.Optional;
 
 /// Selects route tables.
 public sealed interface TableQuery {
@@ -18,7 +19,15 @@ public sealed interface TableQuery {
     record HoldingRoute(String vpcId, String cidr) implements TableQuery {}
 
     /// All tables with this tag.
-    record ByTag(String key, String value) implements TableQuery {}
+    record ByTag(String key, String value) implements TableQuery {
+        /// Reads `KEY=VALUE`; empty if the text has another form.
+        public static Optional<ByTag> parse(String text) {
+            int equals = text.indexOf('=');
+            return equals < 0
+                    ? Optional.empty()
+                    : Optional.of(new ByTag(text.substring(0, equals), text.substring(equals + 1)));
+        }
+    }
 
     /// All tables of a VPC.
     record OfVpc(String vpcId) implements TableQuery {}
