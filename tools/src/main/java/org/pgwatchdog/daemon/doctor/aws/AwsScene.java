@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -34,6 +35,9 @@ final class AwsScene implements AwsCalls, AutoCloseable {
 
     /// Maximum number of requests that one check makes at the same time.
     static final int REQUESTS_AT_ONCE_MAX = 25;
+
+    /// Why a check is skipped if this node's place is not known.
+    static final String NEEDS_PLACE = "needs this node's region and interface, see aws-metadata";
 
     private final AwsSubject subject;
     private final TimeBudget time;
@@ -75,6 +79,11 @@ final class AwsScene implements AwsCalls, AutoCloseable {
         return place.get();
     }
 
+    /// Whether this node's region and interface are known.
+    boolean isPlaced() {
+        return place().answer().isPresent();
+    }
+
     /// One fact of the metadata; empty if they cannot be read.
     String here(Function<Place, String> fact) {
         return place().fold(fact, _ -> "");
@@ -101,8 +110,8 @@ final class AwsScene implements AwsCalls, AutoCloseable {
 
     /// Why EC2 cannot be asked; empty if it answers, even with refusals.
     Optional<String> blocked() {
-        if (place() instanceof ApiResult.Failed<Place>) {
-            return Optional.of("needs this node's region and interface, see aws-metadata");
+        if (!isPlaced()) {
+            return Optional.of(NEEDS_PLACE);
         }
         if (!(networkInterface() instanceof ApiResult.Failed<NetworkInterface>(ApiFault fault))) {
             return Optional.empty();
@@ -120,9 +129,9 @@ final class AwsScene implements AwsCalls, AutoCloseable {
     Optional<String> interfaceUnknown() {
         return blocked()
                 .or(() ->
-                        networkInterface() instanceof ApiResult.Failed<NetworkInterface>
-                                ? Optional.of("needs the network interface, see aws-interface")
-                                : Optional.empty());
+                        networkInterface()
+                                .failure()
+                                .map(_ -> "needs the network interface, see aws-interface"));
     }
 
     /// This node's network interface.
@@ -207,7 +216,7 @@ final class AwsScene implements AwsCalls, AutoCloseable {
         ApiResult<T> first = call.apply(terms(limit));
         if (!(first instanceof ApiResult.Failed<T>(ApiFault fault))
                 || !fault.kind().mayPass()
-                || fault.kind() == FaultKind.TIMED_OUT) {
+                || fault.is(FaultKind.TIMED_OUT)) {
             return first;
         }
         boolean waited = Waits.sleep(time.atMost(ASK_AGAIN_AFTER));
@@ -232,14 +241,11 @@ final class AwsScene implements AwsCalls, AutoCloseable {
     /// Why routes to the virtual IP cannot be checked: according to the metadata, the address is inside this node's
     /// VPC, where AWS does not allow such routes. Empty if it is not.
     Optional<String> misplaced() {
-        return place() instanceof ApiResult.Done<Place>(var here)
-                        && subject.vip()
-                                .address()
-                                .filter(vip ->
-                                        !VpcRanges.inside(vip, here.vpcCidrs(), "").isEmpty())
-                                .isPresent()
-                ? Optional.of("needs a virtual IP outside the VPC, see aws-vip-range")
-                : Optional.empty();
+        List<String> ranges = place().fold(Place::vpcCidrs, _ -> List.of());
+        return subject.vip()
+                .address()
+                .filter(vip -> !VpcRanges.inside(vip, ranges, "").isEmpty())
+                .map(_ -> "needs a virtual IP outside the VPC, see aws-vip-range");
     }
 
     /// Whether an address belongs to a node of the cluster. Also true if no node's name can be resolved.

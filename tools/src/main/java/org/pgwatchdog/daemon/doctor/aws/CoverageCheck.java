@@ -1,5 +1,7 @@
 package org.pgwatchdog.daemon.doctor.aws;
 
+import static org.pgwatchdog.daemon.doctor.aws.Findings.some;
+import static org.pgwatchdog.daemon.doctor.aws.Findings.warning;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
@@ -61,26 +63,24 @@ record CoverageCheck(AwsScene scene, Refusals refusals, RouteTableChecks configu
 
     private CheckFinding uncovered(RouteTable table, List<String> clients) {
         String name = table.id() + (table.main() ? " (the main route table)" : "");
-        String where = "clients in " + Named.some(clients);
+        String where = "clients in " + some(clients);
         return table.routeTo(configured.routes().cidr()).isPresent()
-                ? warn(
-                        new AwsProblem(
-                                Code.MISPLACED,
-                                where
-                                        + " lose the VIP at the next takeover: the route in "
-                                        + name
-                                        + " is not moved",
-                                "add " + table.id() + " to aws_route_table_ids"))
-                : warn(
-                        new AwsProblem(
-                                Code.MISPLACED,
-                                where
-                                        + " cannot reach the VIP: "
-                                        + name
-                                        + " has no route to "
-                                        + configured.routes().cidr(),
-                                "if there are clients, create the route and let takeovers change it"
-                                        + " (aws_route_table_ids, aws_vpc_id)"));
+                ? warning(
+                        Code.MISPLACED,
+                        where
+                                + " lose the VIP at the next takeover: the route in "
+                                + name
+                                + " is not moved",
+                        "add " + table.id() + " to aws_route_table_ids")
+                : warning(
+                        Code.MISPLACED,
+                        where
+                                + " cannot reach the VIP: "
+                                + name
+                                + " has no route to "
+                                + configured.routes().cidr(),
+                        "if there are clients, create the route and let takeovers change it"
+                                + " (aws_route_table_ids, aws_vpc_id)");
     }
 
     private static Optional<RouteTable> tableOf(Subnet subnet, List<RouteTable> tables) {

@@ -1,9 +1,10 @@
 package org.pgwatchdog.daemon.doctor.aws;
 
+import static org.pgwatchdog.daemon.doctor.aws.Findings.failure;
+import static org.pgwatchdog.daemon.doctor.aws.Findings.warning;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
-import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +13,6 @@ import java.util.Optional;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.vip.aws.AwsProblem;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
-import org.pgwatchdog.vip.aws.Place;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.CallerIdentity;
@@ -30,13 +30,13 @@ record CredentialsCheck(AwsScene scene) {
             "attach an instance profile, or put fresh keys where these are";
 
     List<CheckFinding> look() {
-        if (scene.place() instanceof ApiResult.Failed<Place>) {
-            return skipped("needs this node's region and interface, see aws-metadata").alone();
+        if (!scene.isPlaced()) {
+            return skipped(AwsScene.NEEDS_PLACE).alone();
         }
-        return switch (scene.first().ask(terms -> scene.clients().credentials(terms))) {
-            case ApiResult.Failed<CredentialsOrigin>(var fault) -> fail(none(fault)).alone();
-            case ApiResult.Done<CredentialsOrigin>(var origin) -> judged(origin).alone();
-        };
+        return scene.first()
+                .ask(terms -> scene.clients().credentials(terms))
+                .fold(this::judged, fault -> fail(none(fault)))
+                .alone();
     }
 
     private static AwsProblem none(ApiFault fault) {
@@ -53,30 +53,23 @@ record CredentialsCheck(AwsScene scene) {
         Instant now = scene.subject().clock().instant();
         Optional<Instant> end = origin.expiresAt();
         if (end.filter(at -> at.isBefore(now)).isPresent()) {
-            return fail(
-                    new AwsProblem(
-                            Code.CALL_FAILED,
-                            "the credentials of " + origin.place() + " expired at " + end.get(),
-                            RENEW));
+            return failure(
+                    Code.CALL_FAILED,
+                    "the credentials of " + origin.place() + " expired at " + end.get(),
+                    RENEW);
         }
         if (scene.networkInterface() instanceof ApiResult.Failed<NetworkInterface>(ApiFault fault)
-                && (fault.kind() == FaultKind.CREDENTIALS
-                        || fault.kind() == FaultKind.NO_CREDENTIALS)) {
-            return fail(
-                    new AwsProblem(
-                            Code.CALL_FAILED,
-                            "EC2 refuses the credentials of "
-                                    + origin.place()
-                                    + ": "
-                                    + fault.code(),
-                            RENEW));
+                && fault.is(FaultKind.CREDENTIALS, FaultKind.NO_CREDENTIALS)) {
+            return failure(
+                    Code.CALL_FAILED,
+                    "EC2 refuses the credentials of " + origin.place() + ": " + fault.code(),
+                    RENEW);
         }
         if (end.filter(at -> at.isBefore(now.plus(ENDING))).isPresent()) {
-            return warn(
-                    new AwsProblem(
-                            Code.CALL_FAILED,
-                            "the credentials of " + origin.place() + " end at " + end.get(),
-                            RENEW));
+            return warning(
+                    Code.CALL_FAILED,
+                    "the credentials of " + origin.place() + " end at " + end.get(),
+                    RENEW);
         }
         return ok(
                 "from "

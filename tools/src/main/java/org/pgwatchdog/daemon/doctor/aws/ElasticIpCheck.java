@@ -1,13 +1,12 @@
 package org.pgwatchdog.daemon.doctor.aws;
 
-import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
+import static org.pgwatchdog.daemon.doctor.aws.Findings.failure;
+import static org.pgwatchdog.daemon.doctor.aws.Findings.warning;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
-import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.util.ArrayList;
 import java.util.List;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
-import org.pgwatchdog.vip.aws.AwsProblem;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.ElasticIp;
 import org.pgwatchdog.vip.aws.api.ElasticAddress;
@@ -25,11 +24,10 @@ record ElasticIpCheck(AwsScene scene, Refusals refusals, ElasticIp eip) {
         String held = address.text() + " is held by " + address.holder();
         if (!address.free() && !scene.isOfClusterInterface(address.interfaceId())) {
             findings.add(
-                    warn(
-                            new AwsProblem(
-                                    Code.CHANGED,
-                                    held + ", which is no node of this cluster",
-                                    "find out whose it is: the next takeover takes it away from there")));
+                    warning(
+                            Code.CHANGED,
+                            held + ", which is no node of this cluster",
+                            "find out whose it is: the next takeover takes it away from there"));
         }
         NetworkInterface eni = scene.knownInterface();
         eip.settings()
@@ -37,18 +35,17 @@ record ElasticIpCheck(AwsScene scene, Refusals refusals, ElasticIp eip) {
                 .filter(wanted -> !eni.privateIps().contains(wanted))
                 .ifPresent(wanted ->
                         findings.add(
-                                fail(
-                                        new AwsProblem(
-                                                Code.MISPLACED,
-                                                "aws_eip_private_ip = '"
-                                                        + wanted
-                                                        + "' is no address of "
-                                                        + eni.id()
-                                                        + " ("
-                                                        + String.join(", ", eni.privateIps())
-                                                        + ")",
-                                                "correct it on this node, or leave it out for the"
-                                                        + " primary address"))));
+                                failure(
+                                        Code.MISPLACED,
+                                        "aws_eip_private_ip = '"
+                                                + wanted
+                                                + "' is no address of "
+                                                + eni.id()
+                                                + " ("
+                                                + String.join(", ", eni.privateIps())
+                                                + ")",
+                                        "correct it on this node, or leave it out for the"
+                                                + " primary address")));
         return findings.isEmpty() ? ok(held).alone() : findings;
     }
 }

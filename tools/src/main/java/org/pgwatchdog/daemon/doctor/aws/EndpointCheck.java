@@ -1,5 +1,7 @@
 package org.pgwatchdog.daemon.doctor.aws;
 
+import static org.pgwatchdog.daemon.doctor.aws.Findings.failure;
+import static org.pgwatchdog.daemon.doctor.aws.Findings.warning;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
@@ -12,18 +14,18 @@ import java.util.Optional;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
 import org.pgwatchdog.daemon.doctor.check.Fact;
-import org.pgwatchdog.vip.Region;
 import org.pgwatchdog.vip.TimeBudget;
 import org.pgwatchdog.vip.aws.AwsProblem;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.Place;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
-import org.pgwatchdog.vip.aws.api.NetworkInterface;
+import org.pgwatchdog.vip.aws.api.FaultKind;
 import org.pgwatchdog.vip.aws.api.Partition;
 
 /// `aws-endpoint` and `aws-clock`: the EC2 endpoint of the region answers, and its time agrees with this host's clock.
 final class EndpointCheck {
+    private static final String NEEDS_REGION = "needs to know the region, see aws-metadata";
     private static final Duration OFFSET_WARN = Duration.ofSeconds(5);
 
     /// The difference from which on the check fails. Some AWS services refuse signatures that are 5 minutes off, others
@@ -44,76 +46,51 @@ final class EndpointCheck {
     }
 
     List<CheckFinding> reachable() {
-        if (scene.place() instanceof ApiResult.Failed<Place>) {
-            return skipped("needs to know the region, see aws-metadata").alone();
+        if (!scene.isPlaced()) {
+            return skipped(NEEDS_REGION).alone();
         }
-        Optional<ApiFault> unanswered =
-                scene.networkInterface() instanceof ApiResult.Failed<NetworkInterface>(var fault)
-                        ? Optional.of(fault)
-                        : Optional.empty();
-        boolean answered =
-                unanswered
-                        .map(fault ->
-                                switch (fault.kind()) {
-                                    case UNREACHABLE, TIMED_OUT -> false;
-                                    case NO_CREDENTIALS, WITHHELD -> probe.get().fault().isEmpty();
-                                    case NO_ROUTE,
-                                            ROUTE_EXISTS,
-                                            NOT_FOUND,
-                                            TAKEN,
-                                            CONFLICT,
-                                            THROTTLED,
-                                            BUSY,
-                                            DENIED,
-                                            CREDENTIALS,
-                                            CLOCK,
-                                            INVALID,
-                                            DRY_RUN_PASSED ->
-                                            true;
-                                })
-                        .orElse(true);
-        if (answered) {
-            return (scene.isSlow() ? slow() : ok(endpoint() + " answers")).alone();
+        if (scene.networkInterface() instanceof ApiResult.Failed<?>(ApiFault fault)
+                && !hasAnswered(fault)) {
+            return unanswered(AwsProblem.of(fault)).alone();
         }
-        AwsProblem problem = AwsProblem.of(unanswered.orElseThrow());
+        return (scene.isSlow() ? slow() : ok(endpoint() + " answers")).alone();
+    }
+
+    /// Whether the endpoint answers although the first request has failed. The probe decides if that was not sent.
+    private boolean hasAnswered(ApiFault fault) {
+        return fault.is(FaultKind.NO_CREDENTIALS, FaultKind.WITHHELD)
+                ? probe.get().fault().isEmpty()
+                : !fault.outcomeUnknown();
+    }
+
+    private CheckFinding unanswered(AwsProblem problem) {
         Optional<String> unreached = probe.get().fault();
-        return (unreached.isEmpty()
-                        ? fail(
-                                new AwsProblem(
-                                        problem.code(),
-                                        endpoint()
-                                                + " can be reached, but does not answer in time: "
-                                                + problem.cause(),
-                                        "see the AWS health dashboard, and what lies between (proxy,"
-                                                + " VPC endpoint)"))
-                        : fail(
-                                new AwsProblem(
-                                        problem.code(),
-                                        endpoint()
-                                                + " does not answer: "
-                                                + problem.cause()
-                                                + "; "
-                                                + unreached.get(),
-                                        "let this node reach it (NAT or VPC endpoint, security group,"
-                                                + " DNS), or set aws_endpoint_url_ec2")))
-                .alone();
+        if (unreached.isEmpty()) {
+            return failure(
+                    problem.code(),
+                    endpoint() + " can be reached, but does not answer in time: " + problem.cause(),
+                    "see the AWS health dashboard, and what lies between (proxy, VPC endpoint)");
+        }
+        return failure(
+                problem.code(),
+                endpoint() + " does not answer: " + problem.cause() + "; " + unreached.get(),
+                "let this node reach it (NAT or VPC endpoint, security group, DNS), or set aws_endpoint_url_ec2");
     }
 
     private CheckFinding slow() {
-        return warn(
-                new AwsProblem(
-                        Code.TIMEOUT,
-                        endpoint()
-                                + " answers, but took "
-                                + scene.firstAnswer().toMillis()
-                                + " ms: a takeover will take that long, too",
-                        "see the AWS health dashboard, and what lies between (proxy, VPC endpoint);"
-                                + " aws_api_timeout must be longer"));
+        return warning(
+                Code.TIMEOUT,
+                endpoint()
+                        + " answers, but took "
+                        + scene.firstAnswer().toMillis()
+                        + " ms: a takeover will take that long, too",
+                "see the AWS health dashboard, and what lies between (proxy, VPC endpoint);"
+                        + " aws_api_timeout must be longer");
     }
 
     List<CheckFinding> clock() {
-        if (scene.place() instanceof ApiResult.Failed<Place>) {
-            return skipped("needs to know the region, see aws-metadata").alone();
+        if (!scene.isPlaced()) {
+            return skipped(NEEDS_REGION).alone();
         }
         Optional<Duration> measured = probe.get().clockOffset();
         if (measured.isEmpty()) {
@@ -137,13 +114,10 @@ final class EndpointCheck {
     }
 
     private URI endpoint() {
-        return scene.subject().aws().ec2Endpoint().orElseGet(() -> regional(region()));
-    }
-
-    private String region() {
-        return scene.place() instanceof ApiResult.Done<Place>(var here)
-                ? here.region()
-                : scene.region().named().map(Region::name).orElse("");
+        return scene.subject()
+                .aws()
+                .ec2Endpoint()
+                .orElseGet(() -> regional(scene.here(Place::region)));
     }
 
     private static URI regional(String region) {

@@ -1,5 +1,7 @@
 package org.pgwatchdog.daemon.doctor.aws;
 
+import static org.pgwatchdog.daemon.doctor.aws.Findings.failure;
+import static org.pgwatchdog.daemon.doctor.aws.Findings.warning;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
@@ -77,41 +79,38 @@ record HostedZoneCheck(AwsScene scene, Refusals refusals, HostedRecord hosted) {
         String record = settings().record().text();
         if (traits.shared()) {
             return Stream.of(
-                    fail(
-                            new AwsProblem(
-                                    Code.CHANGED,
-                                    "there are several record sets of "
-                                            + record
-                                            + ", one is '"
-                                            + traits.policy()
-                                            + "': a takeover changes none of them",
-                                    "leave one, or name another record in aws_route53_record")));
+                    failure(
+                            Code.CHANGED,
+                            "there are several record sets of "
+                                    + record
+                                    + ", one is '"
+                                    + traits.policy()
+                                    + "': a takeover changes none of them",
+                            "leave one, or name another record in aws_route53_record"));
         }
         var findings = Stream.<CheckFinding>builder();
         if (!traits.alias().isEmpty()) {
             findings.add(
-                    warn(
-                            new AwsProblem(
-                                    Code.CHANGED,
-                                    record
-                                            + " is an alias of "
-                                            + traits.alias()
-                                            + ": a takeover replaces that by the leader's address",
-                                    "if the alias is still needed, name another record in"
-                                            + " aws_route53_record")));
+                    warning(
+                            Code.CHANGED,
+                            record
+                                    + " is an alias of "
+                                    + traits.alias()
+                                    + ": a takeover replaces that by the leader's address",
+                            "if the alias is still needed, name another record in"
+                                    + " aws_route53_record"));
         }
         if (!traits.policy().isEmpty()) {
             findings.add(
-                    warn(
-                            new AwsProblem(
-                                    Code.CHANGED,
-                                    "a takeover changes the address of "
-                                            + record
-                                            + " and keeps '"
-                                            + traits.policy()
-                                            + "'",
-                                    "make sure that it suits every node: a health check must not use"
-                                            + " one node's address")));
+                    warning(
+                            Code.CHANGED,
+                            "a takeover changes the address of "
+                                    + record
+                                    + " and keeps '"
+                                    + traits.policy()
+                                    + "'",
+                            "make sure that it suits every node: a health check must not use"
+                                    + " one node's address"));
         }
         return findings.build();
     }
@@ -121,13 +120,13 @@ record HostedZoneCheck(AwsScene scene, Refusals refusals, HostedRecord hosted) {
         return hosted.look(scene, RecordType.CNAME)
                                 instanceof ApiResult.Done<Optional<DnsRecord>>(var found)
                         && found.isPresent()
-                ? fail(new AwsProblem(
+                ? failure(
                                 Code.CHANGED,
                                 settings().record()
                                         + " is a CNAME of "
                                         + found.get().text()
                                         + ": a takeover cannot give it an address",
-                                "delete the CNAME, or name another record in aws_route53_record"))
+                                "delete the CNAME, or name another record in aws_route53_record")
                         .alone()
                 : List.of();
     }
@@ -149,34 +148,24 @@ record HostedZoneCheck(AwsScene scene, Refusals refusals, HostedRecord hosted) {
     }
 
     private Optional<CheckFinding> switchedOn(String vpc, VpcAttribute attribute) {
-        return switch (scene.ask(
-                terms -> scene.clients().ec2().vpcAttribute(vpc, attribute, terms))) {
-            case ApiResult.Failed<Boolean>(var fault) ->
-                    // A failover does not need this right.
-                    Optional.of(
-                            skipped(
-                                    attribute.word()
-                                            + " of "
-                                            + vpc
-                                            + ": "
-                                            + refusals.of(fault).cause()));
-            case ApiResult.Done<Boolean>(var on) ->
-                    on
-                            ? Optional.empty()
-                            : Optional.of(
-                                    fail(
-                                            new AwsProblem(
-                                                    Code.UNRESOLVED,
-                                                    attribute.word()
-                                                            + " is off in "
-                                                            + vpc
-                                                            + ": names of private zones are not"
-                                                            + " resolved there",
-                                                    "aws ec2 modify-vpc-attribute --vpc-id "
-                                                            + vpc
-                                                            + " "
-                                                            + option(attribute))));
-        };
+        ApiResult<Boolean> on =
+                scene.ask(terms -> scene.clients().ec2().vpcAttribute(vpc, attribute, terms));
+        if (on instanceof ApiResult.Failed<Boolean>(var fault)) {
+            // A failover does not need this right.
+            return Optional.of(
+                    skipped(attribute.word() + " of " + vpc + ": " + refusals.of(fault).cause()));
+        }
+        if (on.answer().orElseThrow()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                failure(
+                        Code.UNRESOLVED,
+                        attribute.word()
+                                + " is off in "
+                                + vpc
+                                + ": names of private zones are not resolved there",
+                        "aws ec2 modify-vpc-attribute --vpc-id " + vpc + " " + option(attribute)));
     }
 
     private static String option(VpcAttribute attribute) {

@@ -1,20 +1,21 @@
 package org.pgwatchdog.daemon.doctor.aws;
 
+import static org.pgwatchdog.daemon.doctor.aws.Findings.failure;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.vip.aws.AwsProblem;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.Eni;
 import org.pgwatchdog.vip.aws.Place;
 import org.pgwatchdog.vip.aws.RouteTableSettings;
-import org.pgwatchdog.vip.aws.api.ApiResult;
+import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.NetworkInterface;
-import org.pgwatchdog.vip.aws.api.Unit;
 
 /// `aws-interface`: this node's network interface exists and is attached to this instance. `aws-source-dest-check`: it
 /// accepts packets to addresses that are not its own; the check can repair that.
@@ -31,15 +32,10 @@ record InterfaceChecks(AwsScene scene, Refusals refusals, boolean fix) {
             return ok(eni.id() + " of this instance, in " + eni.subnetId());
         }
         String holder = eni.instanceId().isEmpty() ? "nothing" : eni.instanceId();
-        return fail(
-                new AwsProblem(
-                        Code.MISPLACED,
-                        eni.id()
-                                + " is attached to "
-                                + holder
-                                + ", not to this instance "
-                                + instance,
-                        "correct aws_network_interface_id, or leave it out"));
+        return failure(
+                Code.MISPLACED,
+                eni.id() + " is attached to " + holder + ", not to this instance " + instance,
+                "correct aws_network_interface_id, or leave it out");
     }
 
     /// Checks the interface to which the routes lead. If answers leave through another interface, that one is checked
@@ -60,9 +56,7 @@ record InterfaceChecks(AwsScene scene, Refusals refusals, boolean fix) {
         if (!eni.sourceDestCheck()) {
             return ok("is off for " + eni.id());
         }
-        var problem =
-                new AwsProblem(
-                        ifOn.code(), ifOn.cause(), "pgwatchdog doctor --fix, or " + ifOn.remedy());
+        AwsProblem problem = ifOn.withRemedy("pgwatchdog doctor --fix, or " + ifOn.remedy());
         if (fix && !eni.isForeignTo(scene.here(Place::instanceId))) {
             return fixed(eni, problem);
         }
@@ -70,17 +64,12 @@ record InterfaceChecks(AwsScene scene, Refusals refusals, boolean fix) {
     }
 
     private CheckFinding fixed(NetworkInterface eni, AwsProblem problem) {
-        return switch (new Eni(eni.id()).switchCheckOff(scene)) {
-            case ApiResult.Done<Unit> _ ->
-                    ok("was on for " + eni.id() + " and has been switched off (--fix)");
-            case ApiResult.Failed<Unit>(var fault) -> {
-                AwsProblem why = refusals.of(fault);
-                yield fail(
-                        new AwsProblem(
-                                problem.code(),
-                                problem.cause() + "; --fix failed: " + why.cause(),
-                                why.remedy()));
-            }
-        };
+        Optional<ApiFault> failure = new Eni(eni.id()).switchCheckOff(scene).failure();
+        if (failure.isEmpty()) {
+            return ok("was on for " + eni.id() + " and has been switched off (--fix)");
+        }
+        AwsProblem why = refusals.of(failure.get());
+        return failure(
+                problem.code(), problem.cause() + "; --fix failed: " + why.cause(), why.remedy());
     }
 }

@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.doctor.aws;
 
+import static org.pgwatchdog.daemon.doctor.aws.Findings.failure;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
@@ -31,13 +32,12 @@ record MetadataCheck(AwsScene scene) {
             // A hop limit keeps every token away; one late answer proves nothing.
             answer = scene.metadata().text(INSTANCE, PLAIN_MAX);
         }
-        return switch (answer) {
-            case ApiResult.Done<String>(var instance) -> answered(instance).alone();
-            case ApiResult.Failed<String>(var fault) -> {
-                AwsProblem problem = tokenLost && isLate(answer) ? hopLimit() : problem(fault);
-                yield (needed() ? fail(problem) : warn(problem)).alone();
-            }
-        };
+        if (answer instanceof ApiResult.Done<String>(var instance)) {
+            return answered(instance).alone();
+        }
+        AwsProblem problem =
+                tokenLost && isLate(answer) ? hopLimit() : problem(answer.failure().orElseThrow());
+        return (needed() ? fail(problem) : warn(problem)).alone();
     }
 
     /// Whether the metadata are the only source for the location of this node.
@@ -57,17 +57,15 @@ record MetadataCheck(AwsScene scene) {
                                     + here.interfaceId()
                                     + (here.vpcId().isEmpty() ? "" : ", " + here.vpcId()));
             case ApiResult.Failed<Place>(var fault) ->
-                    fail(
-                            new AwsProblem(
-                                    AwsProblem.of(fault).code(),
-                                    "where this node is: " + fault.text(),
-                                    "set aws_region and aws_network_interface_id"));
+                    failure(
+                            AwsProblem.of(fault).code(),
+                            "where this node is: " + fault.text(),
+                            "set aws_region and aws_network_interface_id");
         };
     }
 
     private static boolean isLate(ApiResult<String> answer) {
-        return answer instanceof ApiResult.Failed<String>(var fault)
-                && fault.kind() == FaultKind.TIMED_OUT;
+        return answer.failedWith(FaultKind.TIMED_OUT);
     }
 
     private static AwsProblem hopLimit() {
@@ -80,20 +78,19 @@ record MetadataCheck(AwsScene scene) {
     }
 
     private static AwsProblem problem(ApiFault fault) {
-        AwsProblem plain = AwsProblem.of(fault);
+
         String remedy =
                 fault.kind() == FaultKind.DENIED
                         ? "aws ec2 modify-instance-metadata-options --instance-id ID"
                                 + " --http-endpoint enabled"
                         : "run this on the instance itself and let 169.254.169.254 through, or set"
                                 + " aws_region and aws_network_interface_id";
-        return new AwsProblem(plain.code(), plain.cause(), remedy);
+        return AwsProblem.of(fault).withRemedy(remedy);
     }
 
     private boolean answersWithoutToken() {
-        return switch (scene.metadata().textWithoutToken(INSTANCE, PLAIN_MAX)) {
-            case ApiResult.Done<String> _ -> true;
-            case ApiResult.Failed<String>(var fault) -> fault.kind() == FaultKind.CREDENTIALS;
-        };
+        return scene.metadata()
+                .textWithoutToken(INSTANCE, PLAIN_MAX)
+                .fold(_ -> true, fault -> fault.is(FaultKind.CREDENTIALS));
     }
 }

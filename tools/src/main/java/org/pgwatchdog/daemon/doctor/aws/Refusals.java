@@ -16,17 +16,11 @@ import org.pgwatchdog.vip.aws.api.FaultKind;
 
 /// Explains failed calls. For a refusal, it names the forbidden action and resource, and uses STS to decode the message
 /// if necessary.
-final class Refusals {
+record Refusals(AwsScene scene) {
     private static final Pattern ENCODED =
             Pattern.compile("Encoded authorization failure message:\\s*(\\S+)");
     private static final Pattern PLAIN =
             Pattern.compile("not authorized to perform: (\\S+) on resource: (\\S+)");
-
-    private final AwsScene scene;
-
-    Refusals(AwsScene scene) {
-        this.scene = scene;
-    }
 
     private record Denial(String action, String resource, boolean explicit) {}
 

@@ -1,8 +1,8 @@
 package org.pgwatchdog.daemon.doctor.aws;
 
+import static org.pgwatchdog.daemon.doctor.aws.Findings.warning;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
-import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +10,6 @@ import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
 import org.pgwatchdog.vip.Region;
 import org.pgwatchdog.vip.TimeBudget;
-import org.pgwatchdog.vip.aws.AwsProblem;
 import org.pgwatchdog.vip.aws.AwsProblem.Code;
 import org.pgwatchdog.vip.aws.AwsVipSettings;
 import org.pgwatchdog.vip.aws.Place;
@@ -37,11 +36,10 @@ record RegionCheck(AwsScene scene) {
                         .filter(own -> !own.equals(region.name()));
         return elsewhere
                 .map(own ->
-                        warn(
-                                new AwsProblem(
-                                        Code.MISPLACED,
-                                        said + ", but this instance is in " + own,
-                                        "set aws_region = '" + own + "', or correct the other")))
+                        warning(
+                                Code.MISPLACED,
+                                said + ", but this instance is in " + own,
+                                "set aws_region = '" + own + "', or correct the other"))
                 .orElseGet(() -> ok(said))
                 .alone();
     }

@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.doctor.aws;
 
+import static org.pgwatchdog.daemon.doctor.aws.Findings.some;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
@@ -144,7 +145,7 @@ record RightsCheck(AwsScene scene, Refusals refusals, Optional<RouteTableChecks>
             }
         }
         var all = new ArrayList<CheckFinding>();
-        allowed.forEach((action, ids) -> all.add(ok(action + " is allowed: " + Named.some(ids))));
+        allowed.forEach((action, ids) -> all.add(ok(action + " is allowed: " + some(ids))));
         all.addAll(findings);
         return all;
     }

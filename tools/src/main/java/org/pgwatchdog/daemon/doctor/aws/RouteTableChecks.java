@@ -1,5 +1,7 @@
 package org.pgwatchdog.daemon.doctor.aws;
 
+import static org.pgwatchdog.daemon.doctor.aws.Findings.failure;
+import static org.pgwatchdog.daemon.doctor.aws.Findings.some;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
@@ -66,8 +68,7 @@ final class RouteTableChecks {
                                             : "route to ")
                                     + cidr
                                     + " in "
-                                    + Named.some(
-                                            all.found().stream().map(RouteTable::id).toList())));
+                                    + some(all.found().stream().map(RouteTable::id).toList())));
         }
         return findings;
     }
@@ -77,17 +78,16 @@ final class RouteTableChecks {
         if (scene.networkInterface() instanceof ApiResult.Done<NetworkInterface>(var eni)
                 && !table.vpcId().equals(eni.vpcId())) {
             findings.add(
-                    fail(
-                            new AwsProblem(
-                                    Code.MISPLACED,
-                                    table.id()
-                                            + " is of "
-                                            + table.vpcId()
-                                            + ", where no route can lead to "
-                                            + eni.id()
-                                            + " of "
-                                            + eni.vpcId(),
-                                    "name route tables of this node's VPC only")));
+                    failure(
+                            Code.MISPLACED,
+                            table.id()
+                                    + " is of "
+                                    + table.vpcId()
+                                    + ", where no route can lead to "
+                                    + eni.id()
+                                    + " of "
+                                    + eni.vpcId(),
+                            "name route tables of this node's VPC only"));
             return findings;
         }
         Optional<RouteTable.Route> route = table.routeTo(cidr);
@@ -102,14 +102,13 @@ final class RouteTableChecks {
     }
 
     private AwsProblem noRoute(RouteTable table) {
-        return new AwsProblem(
-                Code.MISPLACED,
-                routes.noRoute(table.id()).cause(),
-                "create it once: aws ec2 create-route --route-table-id "
-                        + table.id()
-                        + " --destination-cidr-block "
-                        + cidr
-                        + " --network-interface-id ENI; or set aws_create_missing_route = on");
+        return routes.noRoute(table.id())
+                .withRemedy(
+                        "create it once: aws ec2 create-route --route-table-id "
+                                + table.id()
+                                + " --destination-cidr-block "
+                                + cidr
+                                + " --network-interface-id ENI; or set aws_create_missing_route = on");
     }
 
     private Optional<AwsProblem> suspicion(RouteTable table, RouteTable.Route route) {
@@ -134,32 +133,20 @@ final class RouteTableChecks {
 
     private Tables read() {
         TableQuery query = routes.query(scene.vpc());
-        return switch (routes.look(scene, query)) {
-            case ApiResult.Done<List<RouteTable>>(var found) -> new Tables(found, List.of());
-            case ApiResult.Failed<List<RouteTable>>(var fault) ->
-                    query instanceof TableQuery.ByIds(var ids)
-                                    && fault.kind() == FaultKind.NOT_FOUND
-                                    && ids.size() > 1
-                            ? readEach(ids)
-                            : new Tables(List.of(), List.of(fault));
-        };
-    }
-
-    /// Reads each table separately, because one unknown id makes a request for several tables fail.
-    private Tables readEach(List<String> ids) {
-        var found = new ArrayList<RouteTable>();
-        var faults = new ArrayList<ApiFault>();
-        for (var answer :
-                Task.each(
-                        "doctor-table",
-                        ids,
-                        AwsScene.REQUESTS_AT_ONCE_MAX,
-                        id -> routes.look(scene, id))) {
-            switch (answer) {
-                case ApiResult.Done<List<RouteTable>>(var one) -> found.addAll(one);
-                case ApiResult.Failed<List<RouteTable>>(var fault) -> faults.add(fault);
-            }
+        List<ApiResult<List<RouteTable>>> answers = List.of(routes.look(scene, query));
+        // One unknown id makes a request for several tables fail, so each is read separately then.
+        if (answers.getFirst().failedWith(FaultKind.NOT_FOUND)
+                && query instanceof TableQuery.ByIds(var ids)
+                && ids.size() > 1) {
+            answers =
+                    Task.each(
+                            "doctor-table",
+                            ids,
+                            AwsScene.REQUESTS_AT_ONCE_MAX,
+                            id -> routes.look(scene, id));
         }
-        return new Tables(List.copyOf(found), List.copyOf(faults));
+        return new Tables(
+                answers.stream().flatMap(one -> one.answer().orElse(List.of()).stream()).toList(),
+                answers.stream().flatMap(one -> one.failure().stream()).toList());
     }
 }

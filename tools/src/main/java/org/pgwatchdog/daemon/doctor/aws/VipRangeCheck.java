@@ -1,12 +1,13 @@
 package org.pgwatchdog.daemon.doctor.aws;
 
+import static org.pgwatchdog.daemon.doctor.aws.Findings.failure;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -92,11 +93,10 @@ record VipRangeCheck(AwsScene scene, Refusals refusals, InetAddress address) {
             return fail(VpcRanges.outside(address, cidr));
         }
         if (range.filter(this::isReserved).isPresent()) {
-            return fail(
-                    new AwsProblem(
-                            Code.MISPLACED,
-                            "The VIP address " + ip() + " is one of those AWS keeps of " + cidr,
-                            "choose another: not the first four of the subnet, nor the last"));
+            return failure(
+                    Code.MISPLACED,
+                    "The VIP address " + ip() + " is one of those AWS keeps of " + cidr,
+                    "choose another: not the first four of the subnet, nor the last");
         }
         return ok(ip() + " is inside of " + cidr);
     }
@@ -113,8 +113,7 @@ record VipRangeCheck(AwsScene scene, Refusals refusals, InetAddress address) {
 
     /// The last four bytes as a number.
     private static int number(byte[] bytes) {
-        return new java.math.BigInteger(Arrays.copyOfRange(bytes, bytes.length - 4, bytes.length))
-                .intValue();
+        return ByteBuffer.wrap(bytes).getInt(bytes.length - Integer.BYTES);
     }
 
     private ApiResult<String> subnetCidr() {
