@@ -3,7 +3,6 @@ package org.pgwatchdog.vip;
 import java.io.IOException;
 import org.pgwatchdog.vip.linux.HostInterfaces;
 import org.pgwatchdog.vip.linux.Link;
-import org.pgwatchdog.vip.linux.RouteNetlink;
 
 /// The names of this host's network interfaces. An interface may have alternative ones, which `ip` and the kernel's calls
 /// take, but neither the files of `/sys` and `/proc` nor the JDK.
@@ -17,11 +16,7 @@ public final class DeviceNames {
             return name;
         }
         try {
-            return new HostInterfaces(new RouteNetlink(VipLimits.NETLINK_DUMP_BYTES_MAX))
-                    .read()
-                    .link(name)
-                    .map(Link::name)
-                    .orElse(name);
+            return HostInterfaces.read().link(name).map(Link::name).orElse(name);
         } catch (IOException _) {
             return name;
         }

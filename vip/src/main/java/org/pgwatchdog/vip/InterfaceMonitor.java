@@ -11,7 +11,6 @@ import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.vip.linux.ChangeFeed;
 import org.pgwatchdog.vip.linux.HostInterfaces;
 import org.pgwatchdog.vip.linux.InterfaceTable;
-import org.pgwatchdog.vip.linux.RouteNetlink;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,8 +29,7 @@ public final class InterfaceMonitor implements AutoCloseable {
     private final InterfaceRules rules;
     private final InterfaceListener listener;
     private final FeedOpener opener;
-    private final HostInterfaces interfaces =
-            new HostInterfaces(new RouteNetlink(VipLimits.NETLINK_DUMP_BYTES_MAX));
+
     private final Thread thread;
     private volatile boolean closed;
     private InterfaceTable seen = new InterfaceTable(List.of(), List.of());
@@ -82,7 +80,7 @@ public final class InterfaceMonitor implements AutoCloseable {
     /// The current state of the network; any thread.
     public InterfaceReport look() {
         try {
-            return rules.report(interfaces.read(), false, "looked at");
+            return rules.report(HostInterfaces.read(), false, "looked at");
         } catch (IOException e) {
             return new InterfaceReport(
                     InterfaceCondition.USABLE, false, false, "cannot be read: " + e.getMessage());
@@ -154,7 +152,7 @@ public final class InterfaceMonitor implements AutoCloseable {
 
     private Optional<InterfaceTable> read() {
         try {
-            InterfaceTable table = interfaces.read();
+            InterfaceTable table = HostInterfaces.read();
             readingFailed = false;
             return Optional.of(table);
         } catch (IOException e) {

@@ -165,9 +165,9 @@ final class KernelLease {
             if (one.managesSharedRoute() && one.permanent()) {
                 // Some kernels (6.18) remove the route at once when its address gets its first
                 // lifetime.
-                local.limit(one.managingRoute(false), seconds);
+                RouteNetlink.limit(one.managingRoute(false), seconds);
             }
-            local.limit(one, seconds);
+            RouteNetlink.limit(one, seconds);
         }
         // Other addresses of its network may change who manages the route, so such an address is
         // looked up each time.
@@ -176,7 +176,7 @@ final class KernelLease {
 
     private void limitAll(int seconds) throws IOException {
         for (LocalAddress one : held) {
-            local.limit(one, seconds);
+            RouteNetlink.limit(one, seconds);
         }
     }
 

@@ -23,15 +23,13 @@ final class LocalVip {
     private static final Logger LOG = LoggerFactory.getLogger(LocalVip.class);
 
     private final InetAddress address;
-    private final RouteNetlink netlink = new RouteNetlink(VipLimits.NETLINK_DUMP_BYTES_MAX);
-    private final HostInterfaces interfaces = new HostInterfaces(netlink);
-    private final TcpConnections connections = new TcpConnections(VipLimits.NETLINK_DUMP_BYTES_MAX);
+    private final TcpConnections connections = new TcpConnections();
     private final AtomicBoolean complained = new AtomicBoolean();
     private final OwnAddresses ownAddresses;
 
     LocalVip(InetAddress address) {
         this.address = address;
-        this.ownAddresses = new OwnAddresses(this, netlink);
+        this.ownAddresses = new OwnAddresses(this);
     }
 
     InetAddress address() {
@@ -39,7 +37,7 @@ final class LocalVip {
     }
 
     InterfaceTable table() throws IOException {
-        return interfaces.read();
+        return HostInterfaces.read();
     }
 
     /// Whether the address is on an interface of this host. False if the interfaces cannot be read, which is logged.
@@ -68,7 +66,7 @@ final class LocalVip {
     /// @param seconds its lifetime unless limited again, or [RouteNetlink#FOREVER]
     void add(LocalAddress wanted, int seconds) throws IOException {
         try {
-            netlink.add(wanted, seconds);
+            RouteNetlink.add(wanted, seconds);
         } catch (SystemCallException e) {
             if (e.errno() != SystemCallException.EEXIST) {
                 throw withRemedy(e);
@@ -81,11 +79,6 @@ final class LocalVip {
     void makeUsable(LocalAddress tentative) throws IOException {
         remove(tentative);
         add(tentative, RouteNetlink.FOREVER);
-    }
-
-    /// Makes the kernel remove a present address after that many seconds, unless limited again.
-    void limit(LocalAddress present, int seconds) throws IOException {
-        netlink.limit(present, seconds);
     }
 
     /// Resets the clients' connections to the address. Best effort: if this host does not allow it, that is logged once.
@@ -168,7 +161,7 @@ final class LocalVip {
     /// Removes one address. It is no error if it is not there.
     void remove(LocalAddress present) throws IOException {
         try {
-            netlink.delete(present);
+            RouteNetlink.delete(present);
         } catch (SystemCallException e) {
             if (e.errno() != SystemCallException.EADDRNOTAVAIL) {
                 throw withRemedy(e);

@@ -31,12 +31,11 @@ final class OwnAddresses {
     private static final int HOST_BITS_IPV4 = 32;
 
     private final LocalVip local;
-    private final RouteNetlink netlink;
+
     private final AtomicBoolean complained = new AtomicBoolean();
 
-    OwnAddresses(LocalVip local, RouteNetlink netlink) {
+    OwnAddresses(LocalVip local) {
         this.local = local;
-        this.netlink = netlink;
     }
 
     /// Makes the kernel keep the other addresses of the interface when this one is removed. If this host does not allow
@@ -47,7 +46,7 @@ final class OwnAddresses {
         }
         try {
             if (!promotes(local.table().nameOf(vip.index()))) {
-                netlink.promoteSecondaries(vip.index());
+                RouteNetlink.promoteSecondaries(vip.index());
             }
         } catch (IOException e) {
             complain(e);
@@ -73,7 +72,7 @@ final class OwnAddresses {
                             .filter(vip -> standBehind(vip, table))
                             .toList();
             for (LocalAddress vip : leading) {
-                netlink.promoteSecondaries(vip.index());
+                RouteNetlink.promoteSecondaries(vip.index());
                 // Meanwhile this host keeps the address as a /32, which affects no other address.
                 LocalAddress meanwhile = vip.withPrefixLength(HOST_BITS_IPV4);
                 local.add(meanwhile, seconds);

@@ -5,7 +5,6 @@ import java.net.InetSocketAddress;
 import java.util.Set;
 import org.pgwatchdog.vip.linux.HostInterfaces;
 import org.pgwatchdog.vip.linux.LocalDatagram;
-import org.pgwatchdog.vip.linux.RouteNetlink;
 import org.pgwatchdog.vip.linux.TcpConnections;
 
 /// Links this module's system calls before their first use, and offers some of them to other modules.
@@ -20,7 +19,7 @@ public final class SystemCalls {
     @SuppressWarnings("EmptyCatch") // Appears again where the result is needed.
     public static void linkAhead() {
         try {
-            var _ = new HostInterfaces(new RouteNetlink(VipLimits.NETLINK_DUMP_BYTES_MAX)).read();
+            var _ = HostInterfaces.read();
         } catch (IOException _) {
             // Reported by the first caller that needs the interfaces.
         }
@@ -42,7 +41,7 @@ public final class SystemCalls {
     /// @throws IOException if there are some, and they could not be reset
     public static int resetConnections(InetSocketAddress remote, Set<Long> sockets)
             throws IOException {
-        return new TcpConnections(VipLimits.NETLINK_DUMP_BYTES_MAX).reset(remote, sockets);
+        return new TcpConnections().reset(remote, sockets);
     }
 
     /// Makes those of these sockets fail that are still connecting to `remote`.
@@ -51,7 +50,6 @@ public final class SystemCalls {
     /// @throws IOException if the kernel or a missing privilege does not allow it
     public static int abortConnecting(InetSocketAddress remote, Set<Long> sockets)
             throws IOException {
-        return new TcpConnections(VipLimits.NETLINK_DUMP_BYTES_MAX)
-                .abortConnecting(remote, sockets);
+        return new TcpConnections().abortConnecting(remote, sockets);
     }
 }

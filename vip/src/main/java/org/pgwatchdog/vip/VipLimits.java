@@ -2,6 +2,7 @@ package org.pgwatchdog.vip;
 
 import java.time.Duration;
 import java.util.List;
+import org.pgwatchdog.vip.linux.RouteNetlink;
 
 /// The limits of this module, and what happens at each.
 public final class VipLimits {
@@ -16,7 +17,7 @@ public final class VipLimits {
     public static final int PING_TRIES_MAX = 3;
 
     /// Most bytes of a netlink answer; more addresses than fit are an error.
-    public static final int NETLINK_DUMP_BYTES_MAX = 8 * 1024 * 1024;
+    public static final int NETLINK_DUMP_BYTES_MAX = RouteNetlink.LIST_BYTES_MAX;
 
     /// Times after the first announcement of a raised address at which it is repeated. The first repetition makes up
     /// for a lost packet. The second one comes when the former holder has dropped the address after a hand-over: who

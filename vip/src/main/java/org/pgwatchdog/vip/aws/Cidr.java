@@ -2,6 +2,7 @@ package org.pgwatchdog.vip.aws;
 
 import java.net.InetAddress;
 import java.util.Optional;
+import org.pgwatchdog.vip.linux.LocalAddress;
 
 /// A range of addresses.
 ///
@@ -28,16 +29,6 @@ public record Cidr(InetAddress first, int prefixLength) {
     }
 
     public boolean contains(InetAddress address) {
-        byte[] mine = first.getAddress();
-        byte[] theirs = address.getAddress();
-        if (mine.length != theirs.length) {
-            return false;
-        }
-        for (int bit = 0; bit < prefixLength; bit++) {
-            if (((mine[bit / 8] ^ theirs[bit / 8]) & (0x80 >> (bit % 8))) != 0) {
-                return false;
-            }
-        }
-        return true;
+        return LocalAddress.samePrefix(first, address, prefixLength);
     }
 }

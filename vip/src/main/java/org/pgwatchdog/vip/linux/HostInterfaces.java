@@ -14,16 +14,12 @@ import java.util.List;
 public final class HostInterfaces {
     private static final Path SYS = Path.of("/sys/class/net");
 
-    private final RouteNetlink netlink;
-
-    public HostInterfaces(RouteNetlink netlink) {
-        this.netlink = netlink;
-    }
+    private HostInterfaces() {}
 
     /// The current interfaces and addresses.
-    public InterfaceTable read() throws IOException {
+    public static InterfaceTable read() throws IOException {
         try {
-            return netlink.read();
+            return RouteNetlink.read();
         } catch (IOException e) {
             try {
                 return readWithoutNetlink();

@@ -68,12 +68,17 @@ public record LocalAddress(
 
     /// Whether another address lies in the network of this one.
     public boolean covers(InetAddress other) {
-        byte[] mine = address.getAddress();
+        return samePrefix(address, other, prefixLength);
+    }
+
+    /// Whether two addresses are of one family, and agree in that many bits.
+    public static boolean samePrefix(InetAddress one, InetAddress other, int bits) {
+        byte[] mine = one.getAddress();
         byte[] theirs = other.getAddress();
         if (mine.length != theirs.length) {
             return false;
         }
-        for (int bit = 0; bit < prefixLength; bit++) {
+        for (int bit = 0; bit < bits; bit++) {
             int mask = 0x80 >> (bit % 8);
             if (((mine[bit / 8] ^ theirs[bit / 8]) & mask) != 0) {
                 return false;

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -78,57 +79,53 @@ record NetlinkMessage(int type, int flags, int sequence, byte[] body) {
 
     /// The value of the first attribute of this type, after the fixed part of the body.
     Optional<byte[]> attribute(int fixedBytes, int wanted) {
-        if (body.length < fixedBytes) {
-            return Optional.empty();
-        }
-        ByteBuffer in = ByteBuffer.wrap(body).order(ByteOrder.nativeOrder()).position(fixedBytes);
-        while (in.remaining() >= ATTRIBUTE_HEADER_BYTES) {
-            int start = in.position();
-            int size = Short.toUnsignedInt(in.getShort());
-            int type = Short.toUnsignedInt(in.getShort());
-            if (size < ATTRIBUTE_HEADER_BYTES || size > body.length - start) {
-                return Optional.empty();
-            }
-            if (type == wanted) {
-                byte[] value = new byte[size - ATTRIBUTE_HEADER_BYTES];
-                in.get(value);
-                return Optional.of(value);
-            }
-            in.position(Math.min(body.length, start + aligned(size)));
-        }
-        return Optional.empty();
+        List<byte[]> values = values(body, fixedBytes, wanted);
+        return values.isEmpty() ? Optional.empty() : Optional.of(values.getFirst());
     }
 
     /// A text attribute, which ends with a NUL.
     Optional<String> text(int fixedBytes, int wanted) {
-        return attribute(fixedBytes, wanted)
-                .map(value -> new String(value, StandardCharsets.UTF_8))
-                .map(value -> value.replaceAll("\0+$", ""));
+        return attribute(fixedBytes, wanted).map(NetlinkMessage::textOf);
     }
 
     /// All text attributes of this type within a nested attribute.
     static List<String> texts(byte[] nested, int wanted) {
-        ByteBuffer in = ByteBuffer.wrap(nested).order(ByteOrder.nativeOrder());
-        var texts = new ArrayList<String>();
-        while (in.remaining() >= ATTRIBUTE_HEADER_BYTES) {
-            int start = in.position();
-            int size = Short.toUnsignedInt(in.getShort());
-            int type = Short.toUnsignedInt(in.getShort());
-            if (size < ATTRIBUTE_HEADER_BYTES || size > nested.length - start) {
+        return values(nested, 0, wanted).stream().map(NetlinkMessage::textOf).toList();
+    }
+
+    private static String textOf(byte[] value) {
+        return new String(value, StandardCharsets.UTF_8).replaceAll("\0+$", "");
+    }
+
+    /// The values of the attributes of this type, up to the first attribute that is cut off.
+    private static List<byte[]> values(byte[] bytes, int from, int wanted) {
+        ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
+        var values = new ArrayList<byte[]>();
+        int start = from;
+        while (bytes.length - start >= ATTRIBUTE_HEADER_BYTES) {
+            int size = Short.toUnsignedInt(in.getShort(start));
+            int type = Short.toUnsignedInt(in.getShort(start + Short.BYTES));
+            if (size < ATTRIBUTE_HEADER_BYTES || size > bytes.length - start) {
                 break;
             }
             if (type == wanted) {
-                texts.add(
-                        new String(
-                                        nested,
-                                        start + ATTRIBUTE_HEADER_BYTES,
-                                        size - ATTRIBUTE_HEADER_BYTES,
-                                        StandardCharsets.UTF_8)
-                                .replaceAll("\0+$", ""));
+                values.add(Arrays.copyOfRange(bytes, start + ATTRIBUTE_HEADER_BYTES, start + size));
             }
-            in.position(Math.min(nested.length, start + aligned(size)));
+            start += aligned(size);
         }
-        return texts;
+        return values;
+    }
+
+    /// The error number if the kernel has refused a request with this message, otherwise 0.
+    int errno() {
+        return type == ERROR && body.length >= Integer.BYTES ? -reader().getInt() : 0;
+    }
+
+    /// @param what the request, for the error message
+    void throwIfRefused(String what) throws SystemCallException {
+        if (errno() != 0) {
+            throw new SystemCallException(what, errno());
+        }
     }
 
     ByteBuffer reader() {

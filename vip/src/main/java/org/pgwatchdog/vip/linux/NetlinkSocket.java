@@ -68,10 +68,9 @@ final class NetlinkSocket implements AutoCloseable {
     /// Requests a list and receives all of it.
     ///
     /// @param limit the most time for each part of the answer
-    /// @param bytesMax the longest list accepted
     /// @param name the name of the list, for the error message
     /// @return the messages up to the end of the list, or up to and including an error of the kernel
-    List<NetlinkMessage> list(NetlinkMessage question, Duration limit, int bytesMax, String name)
+    List<NetlinkMessage> list(NetlinkMessage question, Duration limit, String name)
             throws IOException {
         send(question);
         List<NetlinkMessage> messages = new ArrayList<>();
@@ -80,8 +79,9 @@ final class NetlinkSocket implements AutoCloseable {
         while (true) {
             int length = receive(datagram, limit);
             total += length;
-            if (total > bytesMax) {
-                throw new IOException(name + " is longer than " + bytesMax + " bytes");
+            if (total > RouteNetlink.LIST_BYTES_MAX) {
+                throw new IOException(
+                        name + " is longer than " + RouteNetlink.LIST_BYTES_MAX + " bytes");
             }
             for (NetlinkMessage message : NetlinkMessage.decode(datagram, length)) {
                 if (message.type() == NetlinkMessage.DONE) {

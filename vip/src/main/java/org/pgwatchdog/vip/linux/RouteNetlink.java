@@ -33,6 +33,9 @@ public final class RouteNetlink {
     private static final int IFA_FLAGS = 8;
     private static final int IFA_F_NODAD = 0x02;
 
+    /// Most bytes of a list of the kernel; a longer one is an error.
+    public static final int LIST_BYTES_MAX = 8 * 1024 * 1024;
+
     /// A lifetime without end.
     public static final int FOREVER = -1;
 
@@ -44,15 +47,10 @@ public final class RouteNetlink {
     /// `linux/ip.h IPV4_DEVCONF_PROMOTE_SECONDARIES`.
     private static final int PROMOTE_SECONDARIES = 20;
 
-    private final int answerBytesMax;
-
-    /// @param answerBytesMax the longest table accepted
-    public RouteNetlink(int answerBytesMax) {
-        this.answerBytesMax = answerBytesMax;
-    }
+    private RouteNetlink() {}
 
     /// The current interfaces and addresses.
-    public InterfaceTable read() throws IOException {
+    public static InterfaceTable read() throws IOException {
         var links = new ArrayList<Link>();
         for (NetlinkMessage message : dump(NetlinkMessage.GET_LINK, LINK_FIXED_BYTES)) {
             if (message.type() == NetlinkMessage.NEW_LINK
@@ -77,7 +75,7 @@ public final class RouteNetlink {
     ///
     /// @param seconds its lifetime, or [#FOREVER]
     /// @throws SystemCallException EEXIST if it is there with this prefix already
-    public void add(LocalAddress wanted, int seconds) throws IOException {
+    public static void add(LocalAddress wanted, int seconds) throws IOException {
         byte[] bytes = wanted.address().getAddress();
         ByteArrayOutputStream body = described(wanted);
         if (bytes.length == 4) {
@@ -101,7 +99,7 @@ public final class RouteNetlink {
     /// (`net/ipv4/devinet.c inet_rtm_newaddr` does not require the flag CREATE).
     ///
     /// @param seconds 1 or more
-    public void limit(LocalAddress present, int seconds) throws IOException {
+    public static void limit(LocalAddress present, int seconds) throws IOException {
         ByteArrayOutputStream body = described(present);
         putLifetime(body, present.address().getAddress().length == 4 ? seconds : 0, seconds);
         change(NetlinkMessage.NEW_ADDRESS, NetlinkMessage.REPLACE, body.toByteArray());
@@ -110,7 +108,7 @@ public final class RouteNetlink {
     /// Makes the kernel keep the other IPv4 addresses of a network when the first one is removed from the interface by
     /// anybody (`net.ipv4.conf.*.promote_secondaries`). Set through netlink, because `/proc/sys` is read-only for many
     /// services.
-    public void promoteSecondaries(int index) throws IOException {
+    public static void promoteSecondaries(int index) throws IOException {
         var setting = new ByteArrayOutputStream();
         NetlinkMessage.putAttribute(
                 setting,
@@ -154,7 +152,7 @@ public final class RouteNetlink {
     /// Removes an address from an interface.
     ///
     /// @throws SystemCallException EADDRNOTAVAIL if it is not there
-    public void delete(LocalAddress present) throws IOException {
+    public static void delete(LocalAddress present) throws IOException {
         change(NetlinkMessage.DELETE_ADDRESS, 0, described(present).toByteArray());
     }
 
@@ -221,7 +219,7 @@ public final class RouteNetlink {
         }
     }
 
-    private void change(int type, int flags, byte[] body) throws IOException {
+    private static void change(int type, int flags, byte[] body) throws IOException {
         try (NetlinkSocket socket = NetlinkSocket.open(0)) {
             int all = flags | NetlinkMessage.REQUEST | NetlinkMessage.ACK;
             socket.send(new NetlinkMessage(type, all, 1, body));
@@ -231,13 +229,12 @@ public final class RouteNetlink {
                 int length = socket.receive(datagram, ANSWER_LIMIT);
                 for (NetlinkMessage answer : NetlinkMessage.decode(datagram, length)) {
                     if (answer.type() == NetlinkMessage.ERROR && answer.sequence() == 1) {
-                        throwIfRefused(
+                        answer.throwIfRefused(
                                 switch (type) {
                                     case NetlinkMessage.NEW_ADDRESS -> "adding an address";
                                     case NetlinkMessage.SET_LINK -> "setting up an interface";
                                     default -> "deleting an address";
-                                },
-                                answer);
+                                });
                         return;
                     }
                 }
@@ -246,7 +243,7 @@ public final class RouteNetlink {
         }
     }
 
-    private List<NetlinkMessage> dump(int type, int fixedBytes) throws IOException {
+    private static List<NetlinkMessage> dump(int type, int fixedBytes) throws IOException {
         List<NetlinkMessage> messages = List.of();
         for (int attempt = 0; attempt < DUMP_TRIES_MAX; attempt++) {
             messages = dumpOnce(type, fixedBytes);
@@ -258,26 +255,16 @@ public final class RouteNetlink {
         return messages;
     }
 
-    private List<NetlinkMessage> dumpOnce(int type, int fixedBytes) throws IOException {
+    private static List<NetlinkMessage> dumpOnce(int type, int fixedBytes) throws IOException {
         int flags = NetlinkMessage.REQUEST | NetlinkMessage.DUMP;
         var question = new NetlinkMessage(type, flags, 1, new byte[fixedBytes]);
         try (NetlinkSocket socket = NetlinkSocket.open(0)) {
             List<NetlinkMessage> messages =
-                    socket.list(question, ANSWER_LIMIT, answerBytesMax, "the kernel's table");
+                    socket.list(question, ANSWER_LIMIT, "the kernel's table");
             for (NetlinkMessage message : messages) {
-                if (message.type() == NetlinkMessage.ERROR) {
-                    throwIfRefused("reading the interfaces", message);
-                }
+                message.throwIfRefused("reading the interfaces");
             }
             return messages;
-        }
-    }
-
-    private static void throwIfRefused(String what, NetlinkMessage answer)
-            throws SystemCallException {
-        int code = answer.body().length < 4 ? 0 : answer.reader().getInt();
-        if (code != 0) {
-            throw new SystemCallException(what, -code);
         }
     }
 }

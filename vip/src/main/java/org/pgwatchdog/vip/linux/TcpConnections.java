@@ -54,13 +54,6 @@ public final class TcpConnections {
     private static final int LOCAL_IS = 7;
     private static final int REMOTE_IS = 8;
 
-    private final int answerBytesMax;
-
-    /// @param answerBytesMax the longest list accepted
-    public TcpConnections(int answerBytesMax) {
-        this.answerBytesMax = answerBytesMax;
-    }
-
     /// One connection: its family, `struct inet_diag_sockid`, and its inode.
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     private record Connection(int family, byte[] identity, long inode) {
@@ -168,7 +161,7 @@ public final class TcpConnections {
                 new NetlinkMessage(
                         NetlinkMessage.SOCKETS_BY_FAMILY, flags, family, body.toByteArray());
         for (NetlinkMessage message :
-                socket.list(question, ANSWER_LIMIT, answerBytesMax, "the list of connections")) {
+                socket.list(question, ANSWER_LIMIT, "the list of connections")) {
             if (message.type() == NetlinkMessage.ERROR) {
                 throwIfRefused("listing TCP connections", message);
                 return; // This kernel does not support the address family.
@@ -230,13 +223,9 @@ public final class TcpConnections {
 
     private static void throwIfRefused(String what, NetlinkMessage answer)
             throws SystemCallException {
-        if (answer.type() != NetlinkMessage.ERROR || answer.body().length < 4) {
-            return;
-        }
-        int code = -answer.reader().getInt();
-        boolean endedMeanwhile = code == SystemCallException.ENOENT;
-        if (code != 0 && !endedMeanwhile) {
-            throw new SystemCallException(what, code);
+        boolean endedMeanwhile = answer.errno() == SystemCallException.ENOENT;
+        if (!endedMeanwhile) {
+            answer.throwIfRefused(what);
         }
     }
 }
