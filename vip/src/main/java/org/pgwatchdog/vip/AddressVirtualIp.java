@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.vip.drift.VipMonitor;
 import org.pgwatchdog.vip.linux.AddressText;
-import org.pgwatchdog.vip.linux.Capability;
 import org.pgwatchdog.vip.linux.InterfaceTable;
 import org.pgwatchdog.vip.linux.Link;
 import org.pgwatchdog.vip.linux.LocalAddress;
@@ -45,18 +44,14 @@ public final class AddressVirtualIp implements VirtualIp {
         var problems = new ArrayList<>(settings.problems());
         try {
             if (problems.isEmpty() && local.table().link(settings.device()).isEmpty()) {
-                problems.add(
-                        new ConfigProblem(
-                                "vip_interface", true, "vip_interface: " + noInterface()));
+                problems.add(ConfigProblem.error("vip_interface", noInterface()));
             }
         } catch (IOException e) {
             problems.add(
-                    new ConfigProblem(
-                            "vip_interface",
-                            false,
-                            "vip_interface: cannot read the interfaces: " + e.getMessage()));
+                    ConfigProblem.warning(
+                            "vip_interface", "cannot read the interfaces: " + e.getMessage()));
         }
-        for (Capability needed : Capability.values()) {
+        for (Privilege needed : Privilege.values()) {
             if (!needed.held()) {
                 problems.add(
                         new ConfigProblem(

@@ -24,11 +24,9 @@ public record AddressVirtualIpSettings(InetAddress address, int prefixLength, St
         int bits = address.getAddress().length * 8;
         if (prefixLength < 0 || prefixLength > bits) {
             problems.add(
-                    new ConfigProblem(
+                    ConfigProblem.error(
                             "vip_prefix_length",
-                            true,
-                            "vip_prefix_length: "
-                                    + prefixLength
+                            prefixLength
                                     + " does not suit "
                                     + AddressText.of(address)
                                     + "; 0 to "
@@ -38,10 +36,9 @@ public record AddressVirtualIpSettings(InetAddress address, int prefixLength, St
         int nameBytes = device.getBytes(StandardCharsets.UTF_8).length;
         if (device.isBlank() || nameBytes > OTHER_NAME_BYTES_MAX || device.contains("/")) {
             problems.add(
-                    new ConfigProblem(
+                    ConfigProblem.error(
                             "vip_interface",
-                            true,
-                            "vip_interface: '"
+                            "'"
                                     + device
                                     + "' is no interface name; vip_method 'address' needs one,"
                                     + " for example 'eth0'"));

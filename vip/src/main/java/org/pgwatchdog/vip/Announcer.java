@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.pgwatchdog.command.time.Waits;
-import org.pgwatchdog.vip.linux.Capability;
 import org.pgwatchdog.vip.linux.InterfaceTable;
 import org.pgwatchdog.vip.linux.Link;
 import org.pgwatchdog.vip.linux.NeighbourAnnouncement;
@@ -79,7 +78,7 @@ final class Announcer {
             return "";
         } catch (SystemCallException e) {
             return e.lacksPrivilege()
-                    ? Capability.CAP_NET_RAW.remedy()
+                    ? Privilege.ANNOUNCE_ADDRESSES.remedy()
                     : String.valueOf(e.getMessage());
         } catch (IOException e) {
             return String.valueOf(e.getMessage());

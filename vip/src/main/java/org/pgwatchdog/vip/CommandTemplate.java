@@ -130,11 +130,9 @@ public record CommandTemplate(String key, String text, String pathKey, String pa
             problems.add(fatal(program + origin + " is not executable for this user"));
         } else if (FileTrust.writableByOthers(program)) {
             problems.add(
-                    new ConfigProblem(
+                    ConfigProblem.warning(
                             key,
-                            false,
-                            key
-                                    + ": anybody may change "
+                            "anybody may change "
                                     + program
                                     + origin
                                     + "; remove the write permission of others (chmod o-w)"));
@@ -142,7 +140,7 @@ public record CommandTemplate(String key, String text, String pathKey, String pa
     }
 
     private ConfigProblem fatal(String what) {
-        return new ConfigProblem(key, true, key + ": " + what);
+        return ConfigProblem.error(key, what);
     }
 
     private Path program(String word) {

@@ -8,7 +8,6 @@ import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.CommandRunner;
 import org.pgwatchdog.vip.drift.VipMonitor;
 import org.pgwatchdog.vip.linux.AddressText;
-import org.pgwatchdog.vip.linux.Capability;
 import org.pgwatchdog.vip.linux.InterfaceTable;
 import org.pgwatchdog.vip.linux.Link;
 import org.pgwatchdog.vip.linux.LocalAddress;
@@ -203,7 +202,7 @@ public final class CommandVirtualIp implements VirtualIp {
     }
 
     private boolean announcesItself() {
-        return Capability.CAP_NET_RAW.held() && announce().equals(Announcer.ANNOUNCED);
+        return Privilege.ANNOUNCE_ADDRESSES.held() && announce().equals(Announcer.ANNOUNCED);
     }
 
     /// `arping_cmd` announces while the former holder may still have the address and answer others.

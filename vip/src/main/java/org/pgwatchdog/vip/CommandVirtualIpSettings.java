@@ -60,10 +60,7 @@ public record CommandVirtualIpSettings(
         for (CommandTemplate required : List.of(ifUp, ifDown)) {
             if (required.isEmpty()) {
                 problems.add(
-                        new ConfigProblem(
-                                required.key(),
-                                true,
-                                required.key() + ": is empty, but delegate_ip is set"));
+                        ConfigProblem.error(required.key(), "is empty, but delegate_ip is set"));
             }
             problems.addAll(required.problems());
         }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.pgwatchdog.vip.linux.AddressText;
-import org.pgwatchdog.vip.linux.Capability;
 import org.pgwatchdog.vip.linux.HostInterfaces;
 import org.pgwatchdog.vip.linux.InterfaceTable;
 import org.pgwatchdog.vip.linux.Link;
@@ -185,7 +184,7 @@ final class LocalVip {
 
     private static IOException withRemedy(SystemCallException e) {
         return e.lacksPrivilege()
-                ? new IOException(e.getMessage() + ": " + Capability.CAP_NET_ADMIN.remedy(), e)
+                ? new IOException(e.getMessage() + ": " + Privilege.CHANGE_ADDRESSES.remedy(), e)
                 : e;
     }
 }

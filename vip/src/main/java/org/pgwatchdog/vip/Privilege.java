@@ -1,27 +1,44 @@
 package org.pgwatchdog.vip;
 
-import org.pgwatchdog.vip.linux.Capability;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
-/// The privileges that this process needs to manage addresses.
+/// The privileges that this process needs to manage addresses (`capabilities(7)`).
 public enum Privilege {
     /// Adding and deleting addresses (`CAP_NET_ADMIN`).
-    CHANGE_ADDRESSES(Capability.CAP_NET_ADMIN),
+    CHANGE_ADDRESSES("CAP_NET_ADMIN", 12),
     /// Announcing to the neighbours where an address is now (`CAP_NET_RAW`).
-    ANNOUNCE_ADDRESSES(Capability.CAP_NET_RAW);
+    ANNOUNCE_ADDRESSES("CAP_NET_RAW", 13);
 
-    private final Capability capability;
+    private static final String EFFECTIVE = "CapEff:";
 
-    Privilege(Capability capability) {
+    private final String capability;
+    private final int bit;
+
+    Privilege(String capability, int bit) {
         this.capability = capability;
+        this.bit = bit;
     }
 
     /// Whether this process has the privilege. True if that cannot be found out: the attempt will show it.
     public boolean held() {
-        return capability.held();
+        try {
+            return Files.readAllLines(Path.of("/proc/self/status")).stream()
+                    .filter(line -> line.startsWith(EFFECTIVE))
+                    .map(line -> line.substring(EFFECTIVE.length()).strip())
+                    .mapToLong(digits -> Long.parseUnsignedLong(digits, 16))
+                    .allMatch(set -> (set >>> bit & 1) == 1);
+        } catch (IOException | NumberFormatException e) {
+            return true;
+        }
     }
 
     /// How to grant the privilege if it is missing.
     public String remedy() {
-        return capability.remedy();
+        return "this process lacks "
+                + capability
+                + "; run it as root, or with AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW in its"
+                + " systemd unit; a container gets it by --cap-add net_admin,net_raw or its like";
     }
 }

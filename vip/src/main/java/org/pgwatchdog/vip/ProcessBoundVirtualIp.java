@@ -67,7 +67,7 @@ public final class ProcessBoundVirtualIp implements VirtualIp {
     }
 
     private static ConfigProblem problem(String text) {
-        return new ConfigProblem("vip_bound_to_process", true, "vip_bound_to_process: " + text);
+        return ConfigProblem.error("vip_bound_to_process", text);
     }
 
     /// The setting of one interface or of `all`. The kernel uses the greater of the two.
