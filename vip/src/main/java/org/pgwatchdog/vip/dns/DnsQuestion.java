@@ -92,10 +92,7 @@ record DnsQuestion(int id, String name, boolean ipv6) {
                 skipName(in);
                 in.getInt();
             }
-            List<String> found = addresses(in, answers);
-            return found.isEmpty()
-                    ? new Resolved.Failed("no " + (ipv6 ? "IPv6" : "IPv4") + " address")
-                    : new Resolved.Found(found);
+            return Resolved.of(addresses(in, answers), ipv6);
         } catch (BufferUnderflowException | UnknownHostException e) {
             throw new IllegalArgumentException("it ends too early", e);
         }

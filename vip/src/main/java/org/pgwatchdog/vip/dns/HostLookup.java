@@ -22,9 +22,7 @@ public final class HostLookup implements NameLookup {
                             .filter(address -> address instanceof Inet6Address == ipv6)
                             .map(InetAddress::getHostAddress)
                             .toList();
-            return found.isEmpty()
-                    ? new Resolved.Failed("no " + (ipv6 ? "IPv6" : "IPv4") + " address")
-                    : new Resolved.Found(found);
+            return Resolved.of(found, ipv6);
         } catch (UnknownHostException e) {
             return new Resolved.Failed(String.valueOf(e.getMessage()));
         }

@@ -15,4 +15,11 @@ public sealed interface Resolved {
     ///
     /// @param why one line
     record Failed(String why) implements Resolved {}
+
+    /// The answer with these addresses of one family, which may be none.
+    static Resolved of(List<String> found, boolean ipv6) {
+        return found.isEmpty()
+                ? new Failed("no " + (ipv6 ? "IPv6" : "IPv4") + " address")
+                : new Found(found);
+    }
 }

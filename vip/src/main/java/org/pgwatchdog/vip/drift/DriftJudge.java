@@ -141,23 +141,15 @@ public final class DriftJudge {
                         .filter(Sighting.Unclear.class::isInstance)
                         .map(Sighting.Unclear.class::cast)
                         .findFirst();
-        if (silent.isEmpty()) {
-            return unchecked.remove(kind)
-                    ? Optional.of(
-                            DriftNotice.of(
-                                    Topic.CHECKED_AGAIN,
-                                    MonitorId.of(kind),
-                                    new Finding(0, kind.label() + " can be checked again", "")))
-                    : Optional.empty();
+        if (silent.isEmpty() && unchecked.remove(kind)) {
+            String text = kind.label() + " can be checked again";
+            return Optional.of(DriftNotice.over(Topic.CHECKED_AGAIN, MonitorId.of(kind), text));
         }
-        Finding finding = silent.get().finding();
-        return unchecked.add(kind)
-                ? Optional.of(
-                        DriftNotice.of(
-                                Topic.UNCHECKED,
-                                silent.get().monitor(),
-                                rules.uncheckedIsError() ? finding : finding.asWarning()))
-                : Optional.empty();
+        if (silent.isPresent() && unchecked.add(kind)) {
+            Finding finding = rules.unchecked(silent.get().finding());
+            return Optional.of(DriftNotice.of(Topic.UNCHECKED, silent.get().monitor(), finding));
+        }
+        return Optional.empty();
     }
 
     /// Forgets the monitors that a complete check no longer contains: a route table was deleted, or monitors of single

@@ -31,6 +31,11 @@ public record DriftNotice(
         return new DriftNotice(topic, monitor, finding, "", "");
     }
 
+    /// A message that a problem is over.
+    static DriftNotice over(Topic topic, MonitorId monitor, String text) {
+        return of(topic, monitor, new Finding(0, text, ""));
+    }
+
     /// A copy with what was found out about the target.
     public DriftNotice naming(String found) {
         return new DriftNotice(topic, monitor, finding, target, found);

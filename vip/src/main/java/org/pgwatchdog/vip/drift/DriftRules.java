@@ -15,4 +15,9 @@ public record DriftRules(Duration interval, Duration ttl, boolean uncheckedIsErr
                 ? ttl.plus(DriftLimits.RESOLUTION_PATIENCE)
                 : DriftLimits.STANDBY_PATIENCE;
     }
+
+    /// How a failed check is reported.
+    Finding unchecked(Finding finding) {
+        return uncheckedIsError ? finding : finding.asWarning();
+    }
 }

@@ -102,7 +102,7 @@ final class MonitorTracker {
             List<DriftNotice> notices) {
         return switch (sighting) {
             case Sighting.Unclear(_, Finding finding) -> {
-                Finding told = rules.uncheckedIsError() ? finding : finding.asWarning();
+                Finding told = rules.unchecked(finding);
                 put(now, Status.UNKNOWN, Optional.of(told), told.text());
                 yield false;
             }
@@ -181,20 +181,14 @@ final class MonitorTracker {
     private void right(Duration now, String detail, List<DriftNotice> notices) {
         incident.filter(open -> open.told)
                 .ifPresent(open ->
-                        notices.add(
-                                DriftNotice.of(
-                                        Topic.REPAIRED,
-                                        id,
-                                        new Finding(0, endOf(open, detail), ""))));
+                        notices.add(DriftNotice.over(Topic.REPAIRED, id, endOf(open, detail))));
         if (incident.filter(open -> open.changes > 0).isPresent()) {
             repaired++;
         }
         if (warned) {
             notices.add(
-                    DriftNotice.of(
-                            Topic.WARNING_OVER,
-                            id,
-                            new Finding(0, id.name() + " is correct again: " + detail, "")));
+                    DriftNotice.over(
+                            Topic.WARNING_OVER, id, id.name() + " is correct again: " + detail));
         }
         incident = Optional.empty();
         wrongSince = Optional.empty();
@@ -232,7 +226,7 @@ final class MonitorTracker {
             return;
         }
         Finding finding = away.finding().asWarning();
-        put(now, Status.DRIFT, Optional.of(finding), finding.cause());
+        put(now, Status.DRIFT, finding);
         if (!warned) {
             warned = true;
             notices.add(new DriftNotice(Topic.WARNING, id, finding, away.target(), away.who()));
@@ -250,12 +244,12 @@ final class MonitorTracker {
         if (open.lastChange
                 .filter(last -> now.minus(last).compareTo(id.kind().settling()) < 0)
                 .isPresent()) {
-            put(now, Status.REPAIRING, Optional.of(away.finding()), away.finding().cause());
+            put(now, Status.REPAIRING, away.finding());
             return false;
         }
         open.target = away.target();
         if (isContested(away.target())) {
-            put(now, Status.CONTESTED, Optional.of(away.finding()), away.finding().cause());
+            put(now, Status.CONTESTED, away.finding());
             if (!alarmed) {
                 alarmed = true;
                 open.told = true;
@@ -264,14 +258,10 @@ final class MonitorTracker {
             return false;
         }
         if (now.compareTo(open.nextTry) < 0) {
-            put(
-                    now,
-                    open.failures > 0 ? Status.DRIFT : Status.REPAIRING,
-                    Optional.of(away.finding()),
-                    away.finding().cause());
+            put(now, open.failures > 0 ? Status.DRIFT : Status.REPAIRING, away.finding());
             return false;
         }
-        put(now, Status.REPAIRING, Optional.of(away.finding()), away.finding().cause());
+        put(now, Status.REPAIRING, away.finding());
         if (!open.told) {
             open.told = true;
             notices.add(
@@ -331,7 +321,7 @@ final class MonitorTracker {
             case Mended.Refused(Finding finding) -> {
                 open.failures++;
                 open.nextTry = now.plus(pauseAfter(open.failures, rules));
-                put(now, Status.DRIFT, Optional.of(finding), finding.cause());
+                put(now, Status.DRIFT, finding);
                 if (open.failureTold) {
                     yield Optional.empty();
                 }
@@ -354,10 +344,12 @@ final class MonitorTracker {
         Duration pause = rules.interval().multipliedBy(1L << Math.min(tries - 1, 20));
         Duration limited =
                 pause.compareTo(DriftLimits.BACK_OFF_MAX) < 0 ? pause : DriftLimits.BACK_OFF_MAX;
-        return limited.minus(
-                limited.dividedBy(2).compareTo(rules.interval().dividedBy(2)) < 0
-                        ? limited.dividedBy(2)
-                        : rules.interval().dividedBy(2));
+        Duration cut = limited.compareTo(rules.interval()) < 0 ? limited : rules.interval();
+        return limited.minus(cut.dividedBy(2));
+    }
+
+    private void put(Duration now, Status status, Finding problem) {
+        put(now, status, Optional.of(problem), problem.cause());
     }
 
     private void put(Duration now, Status status, Optional<Finding> problem, String detail) {
