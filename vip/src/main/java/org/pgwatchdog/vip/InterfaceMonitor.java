@@ -29,7 +29,6 @@ public final class InterfaceMonitor implements AutoCloseable {
     private final InterfaceRules rules;
     private final InterfaceListener listener;
     private final FeedOpener opener;
-
     private final Thread thread;
     private volatile boolean closed;
     private InterfaceTable seen = new InterfaceTable(List.of(), List.of());

@@ -31,7 +31,6 @@ final class OwnAddresses {
     private static final int HOST_BITS_IPV4 = 32;
 
     private final LocalVip local;
-
     private final AtomicBoolean complained = new AtomicBoolean();
 
     OwnAddresses(LocalVip local) {

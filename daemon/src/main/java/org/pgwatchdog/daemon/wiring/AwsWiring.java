@@ -117,7 +117,6 @@ public final class AwsWiring {
 
     /// What is configured of route tables, whether or not `vip_method` has them.
     public static RouteTableSettings routeTable(AwsSettings.RouteTable of) {
-
         return new RouteTableSettings(
                 of.tableIds(),
                 of.vpcId(),

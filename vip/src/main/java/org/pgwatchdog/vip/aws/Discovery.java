@@ -16,7 +16,6 @@ import org.pgwatchdog.vip.aws.imds.InstanceMetadata;
 /// The network interface is the configured one, otherwise that of `vip_interface`, otherwise the primary one. Only
 /// region and interface are required: with both configured a node works without IMDS.
 public final class Discovery {
-
     private static final Path DEVICES = Path.of("/sys/class/net");
 
     private final InstanceMetadata metadata;

@@ -15,11 +15,9 @@ import org.pgwatchdog.vip.drift.Sighting;
 /// An acquire takes the address from whoever has it. Each move may be charged, so an existing association with this
 /// node is kept. A release ends this node's association by its id, so it cannot end a successor's.
 final class ElasticIpPart extends AwsPart {
-
     private static final MonitorId MONITOR = MonitorId.of(MonitorKind.EIP);
 
     private final ElasticIp eip;
-
     private volatile String ownAssociation = "";
 
     ElasticIpPart(ElasticIp eip, Caller caller) {

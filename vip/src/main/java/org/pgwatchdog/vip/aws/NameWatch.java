@@ -55,8 +55,15 @@ final class NameWatch {
             case Resolved.Found(List<String> found) ->
                     new AwsProblem(
                                     Code.RESOLVED_OTHERWISE,
-                                    "IP address which is resolved from %s by %s (%s) does not match the record (%s)"
-                                            .formatted(name, resolver, text(found), text(says)),
+                                    "IP address which is resolved from "
+                                            + name
+                                            + " by "
+                                            + resolver
+                                            + " ("
+                                            + text(found)
+                                            + ") does not match the record ("
+                                            + text(says)
+                                            + ")",
                                     "check /etc/hosts and the resolver's cache and zones")
                             .away(monitor, text(found), false, "");
             case Resolved.Failed(String why) ->
@@ -68,7 +75,8 @@ final class NameWatch {
                                             + resolver
                                             + ": "
                                             + why,
-                                    "check the resolver, the NS records, and for a private zone its association with this VPC")
+                                    "check the resolver, the NS records, and for a private zone its"
+                                            + " association with this VPC")
                             .away(monitor, "nothing", true, "");
         };
     }

@@ -78,7 +78,6 @@ final class RecordSteps {
     }
 
     StepReport check(NameLookup lookup) {
-
         if (value.isEmpty()) {
             return valueUnknown();
         }

@@ -36,14 +36,12 @@ import org.slf4j.LoggerFactory;
 /// A release leaves the record for the successor to change, unless `aws_route53_delete_on_release` is on: after a
 /// deletion resolvers remember that the name does not exist.
 final class Route53Part extends AwsPart {
-
     private static final Logger LOG = LoggerFactory.getLogger(Route53Part.class);
 
     private static final MonitorId MONITOR = MonitorId.of(MonitorKind.RECORD);
 
     private final Route53Settings settings;
     private final HostedRecord hosted;
-
     private final LaterTerms laterTerms = new LaterTerms();
     private @Nullable NameWatch names;
 
@@ -285,7 +283,8 @@ final class Route53Part extends AwsPart {
                         Code.CHANGED,
                         "IP address different from the setting is registered in Amazon Route 53: "
                                 + says(other),
-                        "find out who changed it: another cluster with the same record, or a script")
+                        "find out who changed it: another cluster with the same record, or a"
+                                + " script")
                 .away(MONITOR, other, false, "");
     }
 

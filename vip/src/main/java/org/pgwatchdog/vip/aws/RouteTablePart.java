@@ -30,17 +30,14 @@ import org.pgwatchdog.vip.drift.Sighting;
 /// deletes routes that lead here. AWS has no conditional delete, so the successor may replace the route between the
 /// check and the deletion.
 final class RouteTablePart extends AwsPart {
-
     private static final MonitorId ALL = MonitorId.of(MonitorKind.ROUTE);
 
     private final RouteTableSettings settings;
     private final RouteTables routes;
     private final String cidr;
-
     private final RouteWatch watch;
     private final RouteConditions conditions;
     private final RouteRights rights;
-
     private volatile List<String> known = List.of();
 
     /// A part that ignores through which interface this host answers.
@@ -54,7 +51,6 @@ final class RouteTablePart extends AwsPart {
         this.routes = routes;
         this.settings = routes.settings();
         this.cidr = routes.cidr();
-
         this.watch = new RouteWatch(routes, caller);
         this.conditions = new RouteConditions(routes, caller, answers);
         this.rights = new RouteRights(routes, caller);

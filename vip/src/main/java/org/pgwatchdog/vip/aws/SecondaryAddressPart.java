@@ -22,17 +22,14 @@ import org.pgwatchdog.vip.drift.Sighting;
 /// time; after that the monitor watches it. A release ends the assignment to this node's interface only, so it cannot
 /// end a successor's.
 final class SecondaryAddressPart extends AwsPart {
-
     private static final MonitorId MONITOR = MonitorId.of(MonitorKind.SECONDARY_ADDRESS);
 
     private final InetAddress address;
-
     private final InstanceMetadata metadata;
 
     SecondaryAddressPart(InetAddress address, Caller caller, InstanceMetadata metadata) {
         super(MonitorKind.SECONDARY_ADDRESS, caller);
         this.address = address;
-
         this.metadata = metadata;
     }
 

@@ -60,7 +60,7 @@ final class EndpointCheck {
     private boolean hasAnswered(ApiFault fault) {
         return fault.is(FaultKind.NO_CREDENTIALS, FaultKind.WITHHELD)
                 ? probe.get().fault().isEmpty()
-                : !fault.outcomeUnknown();
+                : !fault.is(FaultKind.UNREACHABLE, FaultKind.TIMED_OUT);
     }
 
     private CheckFinding unanswered(AwsProblem problem) {
@@ -74,7 +74,8 @@ final class EndpointCheck {
         return failure(
                 problem.code(),
                 endpoint() + " does not answer: " + problem.cause() + "; " + unreached.get(),
-                "let this node reach it (NAT or VPC endpoint, security group, DNS), or set aws_endpoint_url_ec2");
+                "let this node reach it (NAT or VPC endpoint, security group, DNS), or"
+                        + " set aws_endpoint_url_ec2");
     }
 
     private CheckFinding slow() {

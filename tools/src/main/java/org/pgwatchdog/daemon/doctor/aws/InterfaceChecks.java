@@ -64,11 +64,11 @@ record InterfaceChecks(AwsScene scene, Refusals refusals, boolean fix) {
     }
 
     private CheckFinding fixed(NetworkInterface eni, AwsProblem problem) {
-        Optional<ApiFault> failure = new Eni(eni.id()).switchCheckOff(scene).failure();
-        if (failure.isEmpty()) {
+        Optional<ApiFault> refused = new Eni(eni.id()).switchCheckOff(scene).failure();
+        if (refused.isEmpty()) {
             return ok("was on for " + eni.id() + " and has been switched off (--fix)");
         }
-        AwsProblem why = refusals.of(failure.get());
+        AwsProblem why = refusals.of(refused.get());
         return failure(
                 problem.code(), problem.cause() + "; --fix failed: " + why.cause(), why.remedy());
     }

@@ -78,7 +78,6 @@ record MetadataCheck(AwsScene scene) {
     }
 
     private static AwsProblem problem(ApiFault fault) {
-
         String remedy =
                 fault.kind() == FaultKind.DENIED
                         ? "aws ec2 modify-instance-metadata-options --instance-id ID"

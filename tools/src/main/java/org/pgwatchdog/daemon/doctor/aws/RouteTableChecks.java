@@ -108,7 +108,8 @@ final class RouteTableChecks {
                                 + table.id()
                                 + " --destination-cidr-block "
                                 + cidr
-                                + " --network-interface-id ENI; or set aws_create_missing_route = on");
+                                + " --network-interface-id ENI; or set"
+                                + " aws_create_missing_route = on");
     }
 
     private Optional<AwsProblem> suspicion(RouteTable table, RouteTable.Route route) {

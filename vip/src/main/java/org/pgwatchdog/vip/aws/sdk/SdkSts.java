@@ -9,7 +9,6 @@ import software.amazon.awssdk.utils.SdkAutoCloseable;
 
 /// Calls STS with the SDK. Thread-safe; owns the client.
 record SdkSts(StsClient client, LimitedCall limited) implements StsCalls, SdkAutoCloseable {
-
     @Override
     public void close() {
         client.close();

@@ -30,8 +30,15 @@ final class SignedChanges {
     private final Credentials credentials;
     private final Map<RouteTarget, Signed> ready = new ConcurrentHashMap<>();
 
-    /// @param at when it was signed, by `System.nanoTime`
-    private record Signed(SdkHttpFullRequest request, AwsCredentials by, long at) {
+    private static final class Signed {
+        private final SdkHttpFullRequest request;
+        private final AwsCredentials by;
+        private final long at = System.nanoTime();
+
+        Signed(SdkHttpFullRequest request, AwsCredentials by) {
+            this.request = request;
+            this.by = by;
+        }
 
         boolean isGood(AwsCredentials now) {
             return System.nanoTime() - at < GOOD_FOR.toNanos() && by.equals(now);
@@ -52,8 +59,7 @@ final class SignedChanges {
             Consumer<AwsRequestOverrideConfiguration> call) {
         AwsCredentials by = credentials.resolveCredentials();
         ready.values().removeIf(signed -> !signed.isGood(by));
-        Consumer<SdkHttpFullRequest> keeper =
-                request -> ready.put(change, new Signed(request, by, System.nanoTime()));
+        Consumer<SdkHttpFullRequest> keeper = request -> ready.put(change, new Signed(request, by));
         try {
             call.accept(
                     terms.toBuilder()
