@@ -82,18 +82,8 @@ record CallTries(Pace pace, Duration callLimit, boolean hurried) {
 
     private static boolean again(FaultKind kind, int tries) {
         return switch (kind) {
-            case THROTTLED, BUSY, UNREACHABLE, TIMED_OUT -> true;
             case CREDENTIALS, CLOCK, NOT_FOUND -> tries < AwsLimits.TRIES_OF_LASTING_FAULTS;
-            case NO_ROUTE,
-                    ROUTE_EXISTS,
-                    TAKEN,
-                    CONFLICT,
-                    DENIED,
-                    NO_CREDENTIALS,
-                    INVALID,
-                    DRY_RUN_PASSED,
-                    WITHHELD ->
-                    false;
+            default -> kind.mayPass();
         };
     }
 
@@ -103,18 +93,7 @@ record CallTries(Pace pace, Duration callLimit, boolean hurried) {
             case TIMED_OUT, CREDENTIALS, CLOCK -> Duration.ZERO;
             case NOT_FOUND -> PAUSE_AFTER_LASTING_FAULT;
             case THROTTLED -> jittered(FIRST_THROTTLED_PAUSE, AwsLimits.THROTTLED_PAUSE_MAX, tries);
-            case NO_ROUTE,
-                    ROUTE_EXISTS,
-                    TAKEN,
-                    CONFLICT,
-                    BUSY,
-                    DENIED,
-                    NO_CREDENTIALS,
-                    UNREACHABLE,
-                    INVALID,
-                    DRY_RUN_PASSED,
-                    WITHHELD ->
-                    jittered(FIRST_PAUSE, AwsLimits.PAUSE_MAX, tries);
+            default -> jittered(FIRST_PAUSE, AwsLimits.PAUSE_MAX, tries);
         };
     }
 

@@ -11,18 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /// The conditions under which a route brings packets to this node: the address lies outside the VPC, and the interface
 /// belongs to this instance and accepts packets that are not addressed to it. Thread-safe.
-final class RouteConditions {
+record RouteConditions(RouteTables routes, Caller caller, AnswerInterface answers) {
     private static final Logger LOG = LoggerFactory.getLogger(RouteConditions.class);
-
-    private final RouteTables routes;
-    private final Caller caller;
-    private final AnswerInterface answers;
-
-    RouteConditions(RouteTables routes, Caller caller, AnswerInterface answers) {
-        this.routes = routes;
-        this.caller = caller;
-        this.answers = answers;
-    }
 
     /// Returns the conditions that are not met. If that is configured, switches the source/destination check off: also
     /// for the interface through which answers leave, because AWS checks the source of outgoing packets.
