@@ -53,7 +53,10 @@ public final class CommandVirtualIp implements VirtualIp {
     private final LocalVip local;
     private final KernelLease kernel;
     private final Announcer announcer;
-    private final ArpingAside arping = new ArpingAside();
+
+    /// `arping_cmd`: with `-w 1` it takes a second, in which clients have long learnt of the address.
+    private final BackgroundCommand arping = new BackgroundCommand("arping");
+
     private final OneAtATime turns = new OneAtATime();
     private volatile Last last = Last.NOTHING;
 
@@ -152,7 +155,7 @@ public final class CommandVirtualIp implements VirtualIp {
         }
         arrived();
         if (settings.arping().isArping() && announcesItself()) {
-            arping.run(() ->
+            arping.start(() ->
                     runner.run(
                             settings.arping().expand(settings.address()),
                             settings.commandTimeout()));

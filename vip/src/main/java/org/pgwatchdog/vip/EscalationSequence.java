@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.pgwatchdog.command.time.Waits;
 
@@ -31,8 +30,9 @@ public final class EscalationSequence {
     private final Optional<InetAddress> address;
     private final Duration commandTimeout;
 
-    /// Runs the latest `wd_escalation_command`, perhaps still.
-    private final AtomicReference<Optional<Thread>> last = new AtomicReference<>(Optional.empty());
+    /// The latest `wd_escalation_command`. A step-down and the next takeover end it, because it may drop the address from
+    /// other hosts.
+    private final BackgroundCommand escalation = new BackgroundCommand("escalation");
 
     /// @param onUp `wd_escalation_command`
     /// @param onDown `wd_de_escalation_command`
@@ -92,18 +92,14 @@ public final class EscalationSequence {
             return "";
         }
         var succeeded = new CompletableFuture<Boolean>();
-        endLast(
-                Optional.of(
-                        Thread.ofVirtual()
-                                .name("escalation")
-                                .start(() -> {
-                                    try {
-                                        boolean done = onUp.run(address, commandTimeout).isEmpty();
-                                        succeeded.complete(done);
-                                    } finally {
-                                        succeeded.complete(false);
-                                    }
-                                })));
+        escalation.start(() -> {
+            try {
+                boolean done = onUp.run(address, commandTimeout).isEmpty();
+                succeeded.complete(done);
+            } finally {
+                succeeded.complete(false);
+            }
+        });
         Duration headStart = atMostHalf(HEAD_START, limit);
         try {
             return Waits.answer(succeeded, headStart)
@@ -114,18 +110,12 @@ public final class EscalationSequence {
         }
     }
 
-    /// Ends a `wd_escalation_command` that still runs, because it may drop the address from other hosts. Does not wait for
-    /// its end.
-    private void endLast(Optional<Thread> next) {
-        last.getAndSet(next).ifPresent(Thread::interrupt);
-    }
-
     /// Steps down: runs `wd_de_escalation_command`, then drops the virtual IP.
     ///
     /// @return [VipOutcome.Released] if the address is gone
     public VipOutcome down(Duration limit) {
         var budget = new TimeBudget(limit);
-        endLast(Optional.empty());
+        escalation.stop();
         boolean done = onDown.run(address, atMostHalf(commandTimeout, limit)).isEmpty();
         VipOutcome outcome = vip.release(budget.remaining());
         return done ? outcome : outcome.noting(onDown.key() + " failed");
