@@ -52,6 +52,8 @@ public final class InstanceMetadata {
         this.base = text.endsWith("/") ? text.substring(0, text.length() - 1) : text;
     }
 
+    /// The client for a configuration.
+    ///
     /// @param address `aws_endpoint_url_imds`, empty for [#ADDRESS]
     public static InstanceMetadata at(Optional<URI> address) {
         return new InstanceMetadata(address.orElse(ADDRESS));
