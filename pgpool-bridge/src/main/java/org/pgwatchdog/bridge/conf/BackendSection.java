@@ -45,12 +45,12 @@ final class BackendSection {
         TreeSet<Integer> used = new TreeSet<>();
         for (int index : configValues.indexes("backend_port")) {
             if (configValues.isRejected("backend_port" + index)
-                    || configValues.whole("backend_port", index) != 0) {
+                    || configValues.whole("backend_port" + index) != 0) {
                 used.add(index);
             }
         }
         for (int index : configValues.indexes("backend_hostname")) {
-            if (!used.contains(index) && !configValues.text("backend_hostname", index).isEmpty()) {
+            if (!used.contains(index) && !configValues.text("backend_hostname" + index).isEmpty()) {
                 configValues.problem(
                         "backend_port" + index, "is not set", "a port from 1024 to 65535");
             }
@@ -64,15 +64,15 @@ final class BackendSection {
     }
 
     private Backend backend(int index) {
-        String host = configValues.text("backend_hostname", index);
+        String host = configValues.text("backend_hostname" + index);
         return new Backend(
                 index,
                 host.isEmpty() ? ConfigValues.socketDirectory().toString() : host,
-                configValues.whole("backend_port", index),
-                Double.parseDouble(configValues.text("backend_weight", index)),
-                configValues.text("backend_data_directory", index),
-                configValues.text("backend_application_name", index),
-                BackendFlag.parse(configValues.text("backend_flag", index)).orElseThrow(),
+                configValues.whole("backend_port" + index),
+                Double.parseDouble(configValues.text("backend_weight" + index)),
+                configValues.text("backend_data_directory" + index),
+                configValues.text("backend_application_name" + index),
+                BackendFlag.parse(configValues.text("backend_flag" + index)).orElseThrow(),
                 healthCheck(index));
     }
 
@@ -83,14 +83,14 @@ final class BackendSection {
 
     private HealthCheck healthCheck(int index) {
         return new HealthCheck(
-                configValues.time("health_check_period", index),
-                configValues.time("health_check_timeout", index),
+                configValues.time("health_check_period" + index),
+                configValues.time("health_check_timeout" + index),
                 new Login(
-                        configValues.text("health_check_user", index),
-                        Secret.of(configValues.text("health_check_password", index)),
-                        configValues.text("health_check_database", index)),
-                configValues.whole("health_check_max_retries", index),
-                configValues.time("health_check_retry_delay", index),
-                configValues.time("connect_timeout", index));
+                        configValues.text("health_check_user" + index),
+                        Secret.of(configValues.text("health_check_password" + index)),
+                        configValues.text("health_check_database" + index)),
+                configValues.whole("health_check_max_retries" + index),
+                configValues.time("health_check_retry_delay" + index),
+                configValues.time("connect_timeout" + index));
     }
 }

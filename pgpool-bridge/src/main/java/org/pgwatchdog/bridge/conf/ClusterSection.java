@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -30,8 +29,6 @@ final class ClusterSection {
     private static final String PLACEHOLDER_HOST = "invalid";
 
     private static final int PLACEHOLDER_PORT = 1024;
-
-    private static final String PORT_VALID = "a port from 1024 to 65535";
 
     /// The parameters of Pgpool-II.
     static final List<Parameter> NATIVE =
@@ -75,10 +72,8 @@ final class ClusterSection {
     /// The configured nodes; empty after a problem.
     List<NodeAddress> nodes() {
         List<NodeAddress> nodes =
-                GenerationSection.hasOldNames(configValues)
-                        ? new LegacyNodes(configValues).nodes()
-                        : modernNodes();
-        if (nodes.size() == 1 && !configValues.isLegacy()) {
+                configValues.hasOldNames() ? new LegacyNodes(configValues).nodes() : modernNodes();
+        if (nodes.size() == 1) {
             configValues.warning(
                     "hostname0", "is the only node", "two nodes or more; natives refuse one");
         }
@@ -88,7 +83,7 @@ final class ClusterSection {
             fresh &= seen.add(node.host() + " pgpool " + node.pgpoolPort());
             if (!fresh && !node.host().equals(PLACEHOLDER_HOST)) {
                 configValues.problem(
-                        hostKey(node.id()),
+                        configValues.key(NodeKey.HOST, node.id().value()),
                         "is the same host with the same port as another node",
                         "nodes that differ in host or in both ports");
             }
@@ -198,18 +193,11 @@ final class ClusterSection {
                 configValues.flag("watchdog_minority_may_lead"));
     }
 
-    private String hostKey(NodeId id) {
-        if (!GenerationSection.hasOldNames(configValues)) {
-            return "hostname" + id;
-        }
-        return id.value() == 0 ? "wd_hostname" : "other_pgpool_hostname" + (id.value() - 1);
-    }
-
     private List<NodeAddress> modernNodes() {
         TreeSet<Integer> indexes = new TreeSet<>();
         for (int index : configValues.indexes("hostname")) {
             if (configValues.isRejected("hostname" + index)
-                    || !configValues.text("hostname", index).isEmpty()) {
+                    || !configValues.text("hostname" + index).isEmpty()) {
                 indexes.add(index);
             }
         }
@@ -232,44 +220,34 @@ final class ClusterSection {
                     "nodes 0, 1, 2, … without gaps");
             return List.of();
         }
-        List<NodeAddress> nodes = new ArrayList<>();
-        for (int index : indexes) {
-            nodes.add(
-                    new NodeAddress(
-                            NodeId.of(index),
-                            host(configValues, "hostname", index),
-                            port(configValues, "wd_port", index, PORT_VALID),
-                            port(configValues, "pgpool_port", index, PORT_VALID)));
-        }
-        return nodes;
+        return indexes.stream().map(this::node).toList();
     }
 
-    /// The host of an indexed parameter, or a placeholder after a problem.
-    static String host(ConfigValues configValues, String name, int index) {
-        String key = name + index;
-        if (configValues.isRejected(key)) {
-            return PLACEHOLDER_HOST;
-        }
-        String host = configValues.text(name, index);
-        if (host.isEmpty()) {
-            configValues.problem(key, "is not set", Parameters.get(name).kind().valid());
-            return PLACEHOLDER_HOST;
-        }
-        return host;
+    /// A node whose host and ports must be written.
+    NodeAddress node(int id) {
+        return new NodeAddress(
+                NodeId.of(id),
+                host(configValues.key(NodeKey.HOST, id)),
+                port(configValues.key(NodeKey.WD_PORT, id)),
+                port(configValues.key(NodeKey.PGPOOL_PORT, id)));
     }
 
-    /// The port of an indexed parameter, or a placeholder after a problem.
-    static int port(ConfigValues configValues, String name, int index, String valid) {
-        String key = name + index;
-        if (configValues.isRejected(key)) {
-            return PLACEHOLDER_PORT;
+    /// A host that must be written, or a placeholder after a problem.
+    String host(String key) {
+        if (configValues.isMissing(key)) {
+            configValues.problem(key, "is not set", Parameters.of(key).kind().valid());
         }
-        int port = configValues.whole(name, index);
-        if (port == 0) {
-            configValues.problem(key, "is not set", valid);
-            return PLACEHOLDER_PORT;
+        return configValues.optional(key).orElse(PLACEHOLDER_HOST);
+    }
+
+    /// A port that must be written, or a placeholder after a problem.
+    int port(String key) {
+        int port = configValues.whole(key);
+        if (port == 0 && !configValues.isRejected(key)) {
+            long min = ((Kind.Whole) Parameters.of(key).kind()).min();
+            configValues.problem(key, "is not set", "a port from " + min + " to 65535");
         }
-        return port;
+        return port == 0 ? PLACEHOLDER_PORT : port;
     }
 
     /// `<host>:<pgpool port> <sysname> <nodename>` (protocol v4, 17.3).

@@ -81,7 +81,7 @@ public final class ConfConversion {
                 cluster.keepQueries();
             } else {
                 new HeartbeatConversion(text, nodes, cluster, paths)
-                        .convert(configValues.whole("wd_heartbeat_port"));
+                        .convert(configValues.whole(NodeKey.HEARTBEAT_PORT.own()));
             }
             new VipConversion(text, configValues).convert(release);
             new PoolConversion(text, configValues).convert(release);
@@ -97,7 +97,7 @@ public final class ConfConversion {
     }
 
     private static ConversionResult keepDefaults(PgpoolConf conf, Path file) {
-        if (OldRelease.isOld(conf) && conf.find("hostname0").isEmpty()) {
+        if (OldRelease.needsConversion(conf)) {
             return refused(file, "has the names of 4.1 or earlier", "another release for --from");
         }
         try {
@@ -136,29 +136,20 @@ public final class ConfConversion {
         }
         for (ConfEntry entry : conf.entries()) {
             String stem = Parameters.stem(entry.key());
-            boolean modern =
-                    LegacyParameters.MODERN_NODES.contains(stem) && !stem.equals(entry.key());
+            boolean modern = NodeKey.isToday(stem) && !stem.equals(entry.key());
             if (modern) {
                 problems.add(
                         entry.source(),
                         entry.key() + " is a name of 4.2 and later, among names of 3.2 to 4.1",
                         "the names of one generation only");
             }
-            if (!entry.source().file().equals(file) && isOldName(entry.key())) {
+            if (!entry.source().file().equals(file) && LegacyParameters.isOld(entry.key())) {
                 problems.add(
                         entry.source(),
                         entry.key() + " stands in an included file, which is not converted",
                         "the line in " + file + " itself");
             }
         }
-    }
-
-    private static boolean isOldName(String key) {
-        String stem = Parameters.stem(key);
-        return LegacyParameters.ALIASES.containsKey(key)
-                || key.equals(LegacyParameters.OWN_WD_PORT.name())
-                || LegacyParameters.NODES.stream().anyMatch(one -> one.name().equals(stem))
-                || LegacyParameters.POOL.stream().anyMatch(one -> one.name().equals(stem));
     }
 
     /// The old values, checked by the rules of their release.

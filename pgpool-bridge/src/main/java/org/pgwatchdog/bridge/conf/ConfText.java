@@ -47,6 +47,11 @@ final class ConfText {
         return has(key) ? Optional.of(setting(key).value()) : Optional.empty();
     }
 
+    /// True if the key is set to the empty text.
+    boolean isEmpty(String key) {
+        return value(key).equals(Optional.of(""));
+    }
+
     /// The effective value of `key` as it is written, with its quotes, in Latin-1 characters.
     String written(String key) {
         ConfLine.Setting setting = setting(key);

@@ -45,6 +45,25 @@ final class ConfigValues {
         return protocol != null && protocol.value().equals("3");
     }
 
+    /// Whether the nodes are described by the names of 3.x.
+    boolean hasOldNames() {
+        return isLegacy() && todaysNodeKeys().isEmpty();
+    }
+
+    /// The written keys that describe nodes by the names of today.
+    List<String> todaysNodeKeys() {
+        List<String> keys = new ArrayList<>();
+        for (NodeKey key : NodeKey.values()) {
+            indexes(key.today()).forEach(index -> keys.add(key.today() + index));
+        }
+        return keys;
+    }
+
+    /// The key by which this configuration gives a node's host or port.
+    String key(NodeKey key, int node) {
+        return hasOldNames() ? key.old(node) : key.today() + node;
+    }
+
     /// True if the key was written, validly or not.
     boolean isWritten(String key) {
         return effective.entries().containsKey(key) || rejected.contains(key);
@@ -60,17 +79,20 @@ final class ConfigValues {
         return text(name).isEmpty() && !isRejected(name);
     }
 
-    /// The canonical text of a parameter, or its default.
-    String text(String name) {
-        return text(name, name);
+    /// The canonical text of a key. If it is not written, that of the same parameter without an index, if there is one;
+    /// otherwise the default.
+    String text(String key) {
+        Parameter parameter = Parameters.of(key);
+        boolean fallsBack = parameter.index() == Parameter.Index.OPTIONAL && !isWritten(key);
+        ConfEntry entry = effective.entries().get(fallsBack ? parameter.name() : key);
+        return entry == null ? defaultOf(parameter) : entry.value();
     }
 
-    /// The canonical text of an indexed parameter. If it is not written, that of the same parameter without an index,
-    /// if there is one; otherwise the default.
-    String text(String name, int index) {
-        boolean fallsBack = Parameters.get(name).index() == Parameter.Index.OPTIONAL;
-        String key = name + index;
-        return text(!isWritten(key) && fallsBack ? name : key, name);
+    /// The canonical default, which 4.x has changed for some parameters.
+    String defaultOf(Parameter parameter) {
+        String text =
+                isLegacy() ? LegacyParameters.defaultText(parameter) : parameter.defaultText();
+        return parameter.kind().canonical(text).orElseThrow();
     }
 
     boolean flag(String name) {
@@ -81,16 +103,8 @@ final class ConfigValues {
         return Integer.parseInt(text(name));
     }
 
-    int whole(String name, int index) {
-        return Integer.parseInt(text(name, index));
-    }
-
     Duration time(String name) {
         return nanos(text(name));
-    }
-
-    Duration time(String name, int index) {
-        return nanos(text(name, index));
     }
 
     /// The enum constant whose name is the value in upper case.
@@ -191,17 +205,6 @@ final class ConfigValues {
         return isTime && !entry.value().isEmpty()
                 ? ValueText.shown(nanos(entry.value()))
                 : entry.value();
-    }
-
-    private String text(String key, String name) {
-        ConfEntry entry = effective.entries().get(key);
-        if (entry != null) {
-            return entry.value();
-        }
-        Parameter parameter = Parameters.get(name);
-        String text =
-                isLegacy() ? LegacyParameters.defaultText(parameter) : parameter.defaultText();
-        return parameter.kind().canonical(text).orElseThrow();
     }
 
     private static Duration nanos(String text) {

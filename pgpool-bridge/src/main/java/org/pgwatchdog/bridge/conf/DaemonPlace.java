@@ -26,9 +26,9 @@ public record DaemonPlace(Path directory, int wdPort) {
             return Optional.empty();
         }
         try {
-            Optional<String> id = id(conf, nodeId);
+
             Optional<Integer> port =
-                    id.flatMap(text -> ownPort(conf, text))
+                    ownPort(conf, nodeId)
                             .flatMap(ValueText::whole)
                             .filter(number -> number.bitLength() < 17 && number.signum() > 0)
                             .map(BigInteger::intValueExact);
@@ -43,19 +43,14 @@ public record DaemonPlace(Path directory, int wdPort) {
         }
     }
 
-    /// The index of this node's `wd_port`; none with the names of 3.x, which have only one such parameter.
-    private static Optional<String> id(PgpoolConf conf, OptionalInt given) throws IOException {
+    /// This node's `wd_port`. The names of 3.x have only one such parameter, and need no node id.
+    private static Optional<String> ownPort(PgpoolConf conf, OptionalInt given) throws IOException {
         if (hasOldNames(conf)) {
-            return Optional.of("");
+            Parameter port = LegacyParameters.OWN_WD_PORT;
+            return Optional.of(value(conf, port.name()).orElse(port.defaultText()));
         }
-        if (given.isPresent()) {
-            return Optional.of(Integer.toString(given.getAsInt()));
-        }
-        String text =
-                SecretFile.read(conf.directory().resolve(SettingsLoader.NODE_ID_FILE)).strip();
-        return text.matches("[0-9]{1,3}")
-                ? Optional.of(Integer.toString(Integer.parseInt(text)))
-                : Optional.empty();
+        OptionalInt id = given.isPresent() ? given : SettingsLoader.writtenNodeId(conf.directory());
+        return id.isPresent() ? value(conf, "wd_port" + id.getAsInt()) : Optional.empty();
     }
 
     private static boolean hasOldNames(PgpoolConf conf) {
@@ -65,14 +60,7 @@ public record DaemonPlace(Path directory, int wdPort) {
                         .noneMatch("hostname"::equals);
     }
 
-    private static Optional<String> ownPort(PgpoolConf conf, String index) {
-        Optional<String> written = value(conf, "wd_port" + index);
-        return index.isEmpty()
-                ? written.or(() -> Optional.of(LegacyParameters.OWN_WD_PORT.defaultText()))
-                : written;
-    }
-
     private static Optional<String> value(PgpoolConf conf, String key) {
-        return conf.find(key).map(ConfEntry::value).filter(text -> !text.isEmpty());
+        return conf.value(key).filter(text -> !text.isEmpty());
     }
 }

@@ -2,6 +2,7 @@ package org.pgwatchdog.bridge.conf;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.Heartbeat;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.LifecheckMethod;
@@ -24,16 +25,11 @@ final class GenerationSection {
         this.configValues = configValues;
     }
 
-    /// Whether the nodes are described by the names of 3.x.
-    static boolean hasOldNames(ConfigValues configValues) {
-        return configValues.isLegacy() && modernKeys(configValues).isEmpty();
-    }
-
     /// Whether this node is identified by its number: not with the names of 3.x, nor where both kinds of names are
     /// mixed.
-    static boolean hasNodeId(ConfigValues configValues) {
+    boolean hasNodeId() {
         return !configValues.isLegacy()
-                || (!modernKeys(configValues).isEmpty() && oldKeys(configValues).isEmpty());
+                || (!configValues.todaysNodeKeys().isEmpty() && oldKeys().isEmpty());
     }
 
     /// Reports names of the other generation.
@@ -43,8 +39,8 @@ final class GenerationSection {
             return;
         }
         boolean isComplete = !configValues.indexes("hostname").isEmpty();
-        for (String key : oldKeys(configValues)) {
-            if (isComplete && !key.equals("wd_port")) {
+        for (String key : oldKeys()) {
+            if (isComplete && !key.equals(NodeKey.WD_PORT.own())) {
                 configValues.warning(
                         key,
                         "is a name of Pgpool-II 3.2 to 4.1; it is ignored, because the file also has"
@@ -73,13 +69,10 @@ final class GenerationSection {
     /// Reports values that the old generation does not support.
     ///
     /// @param nodes all of them; empty after a problem
-    void judgeValues(List<NodeAddress> nodes) {
-        if (!configValues.isLegacy()) {
-            return;
-        }
+    void judgeLegacyValues(List<NodeAddress> nodes) {
         if (nodes.size() == 1) {
             configValues.problem(
-                    hasOldNames(configValues) ? "other_pgpool_hostname0" : "hostname1",
+                    configValues.key(NodeKey.HOST, 1),
                     "no other node is configured",
                     "another node's name, with its pgpool port and its watchdog port");
         }
@@ -91,7 +84,7 @@ final class GenerationSection {
                         "at most " + LegacyParameters.HOST_LENGTH_MAX + " characters");
             }
         }
-        LifecheckMethod method = configValues.choice("wd_lifecheck_method", LifecheckMethod.class);
+        LifecheckMethod method = LifecheckSection.method(configValues);
         if (method == LifecheckMethod.EXTERNAL) {
             configValues.problem(
                     "wd_lifecheck_method",
@@ -104,12 +97,13 @@ final class GenerationSection {
                     "gives too short a time until a node counts as dead",
                     "at least " + ValueText.shown(DEADTIME_MIN) + " until then");
         }
+        judgePool();
     }
 
     /// Warns of the features that a pool with its own replication lacks.
-    void judgePool() {
+    private void judgePool() {
         boolean replicates = BridgeSection.clusteringMode(configValues).isReplicatedByPgpool();
-        if (configValues.isLegacy() && replicates && configValues.flag("local_pgpool")) {
+        if (replicates && configValues.flag("local_pgpool")) {
             configValues.warning(
                     configValues.isWritten("replication_mode")
                             ? "replication_mode"
@@ -122,26 +116,16 @@ final class GenerationSection {
         }
     }
 
-    /// The nodes as the generation numbers them: natives of 3.x list themselves first.
-    List<NodeAddress> numbered(List<NodeAddress> nodes, NodeId local) {
-        if (!configValues.isLegacy()) {
-            return nodes;
-        }
-        List<NodeAddress> ordered = new ArrayList<>();
-        ordered.add(renumbered(nodes.get(local.value()), local));
-        for (NodeAddress node : nodes) {
-            if (!node.id().equals(local)) {
-                ordered.add(renumbered(node, local));
-            }
-        }
-        return ordered;
+    /// The nodes as natives of 3.x number them: they list themselves first.
+    static List<NodeAddress> ownFirst(List<NodeAddress> nodes, NodeId local) {
+        return nodes.stream()
+                .map(node -> renumbered(node, local))
+                .sorted(Comparator.comparingInt(node -> node.id().value()))
+                .toList();
     }
 
     /// The heartbeat settings with the same numbers.
-    Heartbeat numbered(Heartbeat heartbeat, NodeId local) {
-        if (!configValues.isLegacy()) {
-            return heartbeat;
-        }
+    static Heartbeat ownFirst(Heartbeat heartbeat, NodeId local) {
         List<Heartbeat.Destination> destinations = new ArrayList<>();
         for (Heartbeat.Destination path : heartbeat.destinations()) {
             destinations.add(
@@ -169,8 +153,8 @@ final class GenerationSection {
     }
 
     private void judgeLegacyNames() {
-        List<String> old = oldKeys(configValues);
-        List<String> modern = modernKeys(configValues);
+        List<String> old = oldKeys();
+        List<String> modern = configValues.todaysNodeKeys();
         if (!old.isEmpty() && !modern.isEmpty()) {
             configValues.problem(
                     modern.getFirst(),
@@ -200,21 +184,13 @@ final class GenerationSection {
         return configValues.source(key).map(source -> " of " + source).orElse("");
     }
 
-    private static List<String> oldKeys(ConfigValues configValues) {
+    private List<String> oldKeys() {
         List<String> keys = new ArrayList<>();
         for (Parameter parameter : LegacyParameters.NODES) {
             keys.addAll(configValues.keys(parameter.name()));
         }
-        if (configValues.isWritten("wd_port")) {
-            keys.add("wd_port");
-        }
-        return keys;
-    }
-
-    private static List<String> modernKeys(ConfigValues configValues) {
-        List<String> keys = new ArrayList<>();
-        for (String name : LegacyParameters.MODERN_NODES) {
-            configValues.indexes(name).forEach(index -> keys.add(name + index));
+        if (configValues.isWritten(NodeKey.WD_PORT.own())) {
+            keys.add(NodeKey.WD_PORT.own());
         }
         return keys;
     }

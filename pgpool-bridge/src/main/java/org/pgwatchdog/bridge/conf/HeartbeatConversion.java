@@ -35,7 +35,7 @@ final class HeartbeatConversion {
     ///
     /// @param ownPort `wd_heartbeat_port`
     void convert(int ownPort) {
-        convertSelf(ownPort);
+        convertSelf();
         for (HeartbeatPath path : paths) {
             if (path.node().isEmpty()) {
                 drop(path, "leads to no other node");
@@ -52,16 +52,11 @@ final class HeartbeatConversion {
         }
     }
 
-    private void convertSelf(int ownPort) {
+    private void convertSelf() {
         int own = numbers.number(NodeId.of(0));
         Optional<String> place =
-                text.has("wd_heartbeat_port") ? Optional.of("wd_heartbeat_port") : numbers.place();
-        if (text.has("wd_heartbeat_port")) {
-            text.rename("wd_heartbeat_port", "heartbeat_port" + own);
-        } else {
-            text.insert(
-                    place, "heartbeat_port" + own + " = " + ownPort, "the default of that time");
-        }
+                Optional.of(NodeKey.HEARTBEAT_PORT.own()).filter(text::has).or(numbers::place);
+        numbers.convertOwnPort(NodeKey.HEARTBEAT_PORT, place);
         text.insert(
                 place,
                 "heartbeat_hostname" + own + " = '" + nodes.getFirst().host() + "'",
@@ -72,7 +67,7 @@ final class HeartbeatConversion {
     /// such a node would not be monitored at all.
     private void addMissing(NodeAddress node, int port) {
         int number = numbers.number(node.id());
-        Optional<String> place = Optional.of("other_wd_port" + (node.id().value() - 1));
+        Optional<String> place = Optional.of(NodeKey.WD_PORT.old(node.id().value()));
         text.insert(
                 place,
                 "heartbeat_hostname" + number + " = '" + node.host() + "'",
@@ -95,17 +90,17 @@ final class HeartbeatConversion {
         merged.sort(Comparator.comparing(path -> path.device().isEmpty()));
         String hostname = "heartbeat_hostname" + number;
         if (merged.size() == 1) {
-            text.rename("heartbeat_destination" + first.index(), hostname);
+            text.rename(first.hostKey(), hostname);
         } else {
             text.set(
-                    "heartbeat_destination" + first.index(),
+                    first.hostKey(),
                     hostname,
                     merged.stream()
                             .map(HeartbeatPath::host)
                             .collect(Collectors.joining(";", "'", "'")),
                     "all destinations of one node in one list");
         }
-        text.rename("heartbeat_destination_port" + first.index(), "heartbeat_port" + number);
+        text.rename(first.portKey(), "heartbeat_port" + number);
         devices(number, first, merged);
         for (HeartbeatPath path : merged) {
             if (path.index() != first.index()) {
@@ -113,9 +108,8 @@ final class HeartbeatConversion {
             }
             if (path.guessed()) {
                 text.remark(
-                        "heartbeat_destination" + path.index(),
-                        "heartbeat_destination"
-                                + path.index()
+                        path.hostKey(),
+                        path.hostKey()
                                 + " '"
                                 + path.host()
                                 + "' is taken for an address of node "
@@ -137,15 +131,15 @@ final class HeartbeatConversion {
             text.set(key, "heartbeat_device" + number, devices, "one device for each address");
         } else if (!devices.equals("''")) {
             text.insert(
-                    Optional.of("heartbeat_destination_port" + first.index()),
+                    Optional.of(first.portKey()),
                     "heartbeat_device" + number + " = " + devices,
                     "one device for each address");
         }
     }
 
     private void drop(HeartbeatPath path, String reason) {
-        text.commentOut("heartbeat_destination" + path.index(), reason);
-        text.commentOut("heartbeat_destination_port" + path.index(), reason);
+        text.commentOut(path.hostKey(), reason);
+        text.commentOut(path.portKey(), reason);
         text.commentOut("heartbeat_device" + path.index(), reason);
     }
 

@@ -2,16 +2,17 @@ package org.pgwatchdog.bridge.conf;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.pgwatchdog.bridge.conf.BridgeSettings.ClusteringMode;
+import org.pgwatchdog.bridge.conf.WatchdogSettings.Heartbeat;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 
-/// Reads the cluster from the parameters of Pgpool-II 3.x: this node first, then the others in the order of their
+/// Reads the cluster and its heartbeat from the parameters of Pgpool-II 3.x: this node first, then the others in the order of their
 /// numbers, as natives list them (protocol v3, 8.1).
 final class LegacyNodes {
-    private static final String PORT_VALID = "a port from 1 to 65535";
 
     private final ConfigValues configValues;
 
@@ -32,6 +33,14 @@ final class LegacyNodes {
             Optional<String> device,
             Optional<NodeId> node,
             boolean guessed) {
+        String hostKey() {
+            return NodeKey.HEARTBEAT_HOST.other() + index;
+        }
+
+        String portKey() {
+            return NodeKey.HEARTBEAT_PORT.other() + index;
+        }
+
         private HeartbeatPath to(NodeId target, boolean isGuess) {
             return new HeartbeatPath(index, host, port, device, Optional.of(target), isGuess);
         }
@@ -44,32 +53,67 @@ final class LegacyNodes {
                 new NodeAddress(
                         NodeId.of(0),
                         configValues
-                                .optional("wd_hostname")
+                                .optional(NodeKey.HOST.own())
                                 .orElseGet(() -> ClusterSection.kernel("hostname")),
-                        ownPort(),
-                        configValues.whole("port")));
-        NavigableSet<Integer> indexes = configValues.indexes("other_pgpool_hostname");
-        indexes.addAll(configValues.indexes("other_wd_port"));
-        indexes.addAll(configValues.indexes("other_pgpool_port"));
-        for (int index : indexes) {
-            if (nodes.size() != index + 1 || index + 1 >= ConfLimits.NODES_MAX) {
+                        configValues.whole(NodeKey.WD_PORT.own()),
+                        configValues.whole(NodeKey.PGPOOL_PORT.own())));
+        for (int index : indexes(NodeKey.HOST, NodeKey.WD_PORT, NodeKey.PGPOOL_PORT)) {
+            int id = index + 1;
+            if (nodes.size() != id || id >= ConfLimits.NODES_MAX) {
+                NodeKey written =
+                        configValues.isWritten(NodeKey.HOST.old(id))
+                                ? NodeKey.HOST
+                                : NodeKey.WD_PORT;
                 configValues.problem(
-                        configValues.isWritten("other_pgpool_hostname" + index)
-                                ? "other_pgpool_hostname" + index
-                                : "other_wd_port" + index,
+                        written.old(id),
                         "leaves a gap or is one too many",
                         "other nodes 0, 1, 2, … without gaps, at most "
                                 + (ConfLimits.NODES_MAX - 1));
                 return List.of();
             }
-            nodes.add(
-                    new NodeAddress(
-                            NodeId.of(index + 1),
-                            host("other_pgpool_hostname", index),
-                            port("other_wd_port", index),
-                            port("other_pgpool_port", index)));
+            nodes.add(new ClusterSection(configValues).node(id));
         }
         return nodes;
+    }
+
+    /// One destination per path.
+    List<Heartbeat.Destination> destinations(List<NodeAddress> nodes) {
+        List<Heartbeat.Destination> destinations = new ArrayList<>();
+        for (HeartbeatPath path : heartbeatPaths(nodes)) {
+            if (path.node().isPresent()) {
+                destinations.add(
+                        new Heartbeat.Destination(
+                                path.node().get(), path.host(), path.port(), path.device()));
+            }
+        }
+        if (destinations.isEmpty()) {
+            configValues.problem(
+                    NodeKey.HEARTBEAT_HOST.other() + 0,
+                    "is not set, and wd_lifecheck_method is 'heartbeat'",
+                    "a host for each other node, with heartbeat_destination_port0, …; or"
+                            + " wd_lifecheck_method = 'query'");
+            return destinations;
+        }
+        for (NodeAddress node : nodes.subList(1, nodes.size())) {
+            if (destinations.stream().noneMatch(path -> path.node().equals(node.id()))) {
+                configValues.warning(
+                        NodeKey.HOST.old(node.id().value()),
+                        "no heartbeat_destinationN leads there: natives never begin their life check",
+                        "a heartbeat_destinationN for each other node");
+            }
+        }
+        return destinations;
+    }
+
+    /// The devices to listen on: those of all paths, if each path has one. The answer to a path without a device may arrive
+    /// on any device.
+    List<String> devices(List<Heartbeat.Destination> destinations) {
+        boolean isAny =
+                !configValues.list("wd_heartbeat_listen_addresses", ';').isEmpty()
+                        || destinations.stream().anyMatch(path -> path.device().isEmpty());
+        return isAny
+                ? List.of()
+                : destinations.stream().flatMap(path -> path.device().stream()).distinct().toList();
     }
 
     /// The paths by number.
@@ -80,18 +124,15 @@ final class LegacyNodes {
     /// the first node that has none yet, or to the node of the previous path.
     List<HeartbeatPath> heartbeatPaths(List<NodeAddress> nodes) {
         List<NodeAddress> others = nodes.subList(1, nodes.size());
-        NavigableSet<Integer> indexes = configValues.indexes("heartbeat_destination");
-        indexes.addAll(configValues.indexes("heartbeat_destination_port"));
+        ClusterSection cluster = new ClusterSection(configValues);
         List<HeartbeatPath> paths = new ArrayList<>();
-        for (int index : indexes) {
+        for (int index : indexes(NodeKey.HEARTBEAT_HOST, NodeKey.HEARTBEAT_PORT)) {
             paths.add(
                     new HeartbeatPath(
                             index,
-                            host("heartbeat_destination", index),
-                            port("heartbeat_destination_port", index),
-                            ValueText.list(configValues.text("heartbeat_device", index), ';')
-                                    .stream()
-                                    .findFirst(),
+                            cluster.host(NodeKey.HEARTBEAT_HOST.other() + index),
+                            cluster.port(NodeKey.HEARTBEAT_PORT.other() + index),
+                            configValues.list("heartbeat_device" + index, ';').stream().findFirst(),
                             Optional.empty(),
                             false));
         }
@@ -179,17 +220,12 @@ final class LegacyNodes {
         return before.orElse(others.getFirst().id());
     }
 
-    private int ownPort() {
-        return configValues.isWritten("wd_port") && !configValues.isRejected("wd_port")
-                ? configValues.whole("wd_port")
-                : Integer.parseInt(LegacyParameters.OWN_WD_PORT.defaultText());
-    }
-
-    private String host(String name, int index) {
-        return ClusterSection.host(configValues, name, index);
-    }
-
-    private int port(String name, int index) {
-        return ClusterSection.port(configValues, name, index, PORT_VALID);
+    /// The indexes of the other nodes or paths for which any of these keys is written.
+    private Set<Integer> indexes(NodeKey... keys) {
+        Set<Integer> indexes = new TreeSet<>();
+        for (NodeKey key : keys) {
+            indexes.addAll(configValues.indexes(key.other()));
+        }
+        return indexes;
     }
 }

@@ -13,18 +13,18 @@ final class LegacyParameters {
     static final int HOST_LENGTH_MAX = 127;
 
     /// The plain `wd_port` of those releases: the port of this node, without an index.
-    static final Parameter OWN_WD_PORT = anyPort("wd_port", 9000);
+    static final Parameter OWN_WD_PORT = anyPort(NodeKey.WD_PORT.own(), 9000);
 
     /// The parameters for this node, the other nodes, and the destinations of heartbeats.
     static final List<Parameter> NODES =
             List.of(
-                    host("wd_hostname"),
-                    host("other_pgpool_hostname").indexed(Index.REQUIRED),
-                    anyPort("other_pgpool_port", 0).indexed(Index.REQUIRED),
-                    anyPort("other_wd_port", 0).indexed(Index.REQUIRED),
-                    anyPort("wd_heartbeat_port", 9694),
-                    host("heartbeat_destination").indexed(Index.REQUIRED),
-                    anyPort("heartbeat_destination_port", 0).indexed(Index.REQUIRED));
+                    host(NodeKey.HOST.own()),
+                    host(NodeKey.HOST.other()).indexed(Index.REQUIRED),
+                    anyPort(NodeKey.PGPOOL_PORT.other(), 0).indexed(Index.REQUIRED),
+                    anyPort(NodeKey.WD_PORT.other(), 0).indexed(Index.REQUIRED),
+                    anyPort(NodeKey.HEARTBEAT_PORT.own(), 9694),
+                    host(NodeKey.HEARTBEAT_HOST.other()).indexed(Index.REQUIRED),
+                    anyPort(NodeKey.HEARTBEAT_PORT.other(), 0).indexed(Index.REQUIRED));
 
     /// The parameters that `backend_clustering_mode` replaced in 4.2.
     static final List<Parameter> POOL =
@@ -68,10 +68,6 @@ final class LegacyParameters {
                     "wd_lost_node_removal_timeout",
                     "wd_no_show_node_removal_timeout");
 
-    /// Modern names for the nodes and the destinations of heartbeats.
-    static final List<String> MODERN_NODES =
-            List.of("hostname", "wd_port", "pgpool_port", "heartbeat_hostname", "heartbeat_port");
-
     /// The error for a configuration that wants to join 3.2.
     static final String OLDEST_WRONG =
             "cannot be joined: the watchdog of Pgpool-II 3.2 has neither heartbeats nor keys, and no"
@@ -97,6 +93,15 @@ final class LegacyParameters {
     /// Whether a name describes the nodes and belongs to 3.2 to 4.1.
     static boolean isNode(String name) {
         return NODES.stream().anyMatch(one -> one.name().equals(name));
+    }
+
+    /// Whether a key, with or without its index, is one of these parameters.
+    static boolean isOld(String key) {
+        String stem = Parameters.stem(key);
+        return ALIASES.containsKey(key)
+                || key.equals(OWN_WD_PORT.name())
+                || isNode(stem)
+                || POOL.stream().anyMatch(one -> one.name().equals(stem));
     }
 
     /// The value of a parameter that is not written.

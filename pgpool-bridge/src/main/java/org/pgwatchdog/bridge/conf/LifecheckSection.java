@@ -58,7 +58,7 @@ final class LifecheckSection {
     Lifecheck lifecheck() {
         Optional<String> passwd = configValues.optional("pool_passwd");
         return new Lifecheck(
-                method(),
+                method(configValues),
                 configValues.time("wd_interval"),
                 configValues.whole("wd_life_point"),
                 configValues.text("wd_lifecheck_query"),
@@ -72,8 +72,8 @@ final class LifecheckSection {
     }
 
     Heartbeat heartbeat(NodeId local, List<NodeAddress> nodes) {
-        boolean legacy = GenerationSection.hasOldNames(configValues);
-        boolean used = method() == LifecheckMethod.HEARTBEAT;
+
+        boolean used = method(configValues) == LifecheckMethod.HEARTBEAT;
         if (used
                 && configValues
                                 .time("wd_heartbeat_deadtime")
@@ -84,29 +84,32 @@ final class LifecheckSection {
                     "is not longer than wd_heartbeat_keepalive",
                     "several times wd_heartbeat_keepalive");
         }
-        List<Heartbeat.Destination> destinations = List.of();
-        if (used) {
-            destinations = legacy ? legacyDestinations(nodes) : destinations(local, nodes);
+        if (configValues.hasOldNames()) {
+            LegacyNodes old = new LegacyNodes(configValues);
+            List<Heartbeat.Destination> destinations = used ? old.destinations(nodes) : List.of();
+            return heartbeat(
+                    configValues.whole(NodeKey.HEARTBEAT_PORT.own()),
+                    old.devices(destinations),
+                    destinations);
         }
-        if (destinations.size() > ConfLimits.HEARTBEAT_LINKS_MAX) {
-            configValues.problem(
-                    legacy ? "heartbeat_destination0" : "heartbeat_hostname0",
-                    "there are " + destinations.size() + " heartbeat destinations",
-                    "at most " + ConfLimits.HEARTBEAT_LINKS_MAX);
-        }
+        int port = configValues.whole("wd_heartbeat_listen_port");
+        return heartbeat(
+                port == 0 ? port(local.value()) : port,
+                devices(local.value()),
+                used ? destinations(local, nodes) : List.of());
+    }
+
+    private Heartbeat heartbeat(
+            int port, List<String> devices, List<Heartbeat.Destination> destinations) {
         return new Heartbeat(
-                listenPort(local, legacy),
-                legacy ? legacyListeners(destinations) : listeners(local),
+                port,
+                listeners(devices),
                 destinations,
                 configValues.time("wd_heartbeat_keepalive"),
                 configValues.time("wd_heartbeat_deadtime"));
     }
 
-    private LifecheckMethod method() {
-        return method(configValues);
-    }
-
-    private static LifecheckMethod method(ConfigValues configValues) {
+    static LifecheckMethod method(ConfigValues configValues) {
         return configValues.choice("wd_lifecheck_method", LifecheckMethod.class);
     }
 
@@ -119,25 +122,16 @@ final class LifecheckSection {
                 : configValues.time("wd_heartbeat_deadtime");
     }
 
-    private int listenPort(NodeId local, boolean legacy) {
-        if (legacy) {
-            return configValues.whole("wd_heartbeat_port");
-        }
-        int port = configValues.whole("wd_heartbeat_listen_port");
-        return port == 0 ? port(local.value()) : port;
-    }
-
     /// The addresses of `wd_heartbeat_listen_addresses`, otherwise every address; each with the device at the same
-    /// position in this node's `heartbeat_device<N>`.
-    private List<Heartbeat.Listener> listeners(NodeId local) {
-        List<String> devices = devices(local.value());
+    /// position in `devices`.
+    private List<Heartbeat.Listener> listeners(List<String> devices) {
         List<String> addresses = configValues.list("wd_heartbeat_listen_addresses", ';');
         int count = Math.max(1, addresses.isEmpty() ? devices.size() : addresses.size());
         List<Heartbeat.Listener> listeners = new ArrayList<>();
         for (int index = 0; index < count; index++) {
             listeners.add(
                     new Heartbeat.Listener(
-                            at(addresses, index).flatMap(LifecheckSection::concrete),
+                            at(addresses, index).filter(address -> !address.equals("*")),
                             at(devices, index)));
         }
         return listeners;
@@ -146,7 +140,7 @@ final class LifecheckSection {
     private List<Heartbeat.Destination> destinations(NodeId local, List<NodeAddress> nodes) {
         for (int index : configValues.indexes("heartbeat_hostname")) {
             if (index >= nodes.size()
-                    && !configValues.text("heartbeat_hostname", index).isEmpty()) {
+                    && !configValues.text("heartbeat_hostname" + index).isEmpty()) {
                 configValues.warning(
                         "heartbeat_hostname" + index,
                         "there is no node " + index,
@@ -159,8 +153,7 @@ final class LifecheckSection {
             if (node.id().equals(local) || configValues.isRejected("heartbeat_hostname" + index)) {
                 continue;
             }
-            List<String> hosts =
-                    ValueText.list(configValues.text("heartbeat_hostname", index), ';');
+            List<String> hosts = configValues.list("heartbeat_hostname" + index, ';');
             if (hosts.isEmpty()) {
                 configValues.warning(
                         "heartbeat_hostname" + index,
@@ -181,65 +174,21 @@ final class LifecheckSection {
                                 node.id(), hosts.get(place), port(index), at(devices, place)));
             }
         }
-        return destinations;
-    }
-
-    /// One destination per `heartbeat_destination<N>`.
-    private List<Heartbeat.Destination> legacyDestinations(List<NodeAddress> nodes) {
-        List<Heartbeat.Destination> destinations = new ArrayList<>();
-        for (LegacyNodes.HeartbeatPath path : new LegacyNodes(configValues).heartbeatPaths(nodes)) {
-            if (path.node().isPresent()) {
-                destinations.add(
-                        new Heartbeat.Destination(
-                                path.node().get(), path.host(), path.port(), path.device()));
-            }
-        }
-        if (destinations.isEmpty()) {
+        if (destinations.size() > ConfLimits.HEARTBEAT_LINKS_MAX) {
             configValues.problem(
-                    "heartbeat_destination0",
-                    "is not set, and wd_lifecheck_method is 'heartbeat'",
-                    "a host for each other node, with heartbeat_destination_port0, …; or"
-                            + " wd_lifecheck_method = 'query'");
-            return destinations;
-        }
-        for (NodeAddress node : nodes.subList(1, nodes.size())) {
-            if (destinations.stream().noneMatch(path -> path.node().equals(node.id()))) {
-                configValues.warning(
-                        "other_pgpool_hostname" + (node.id().value() - 1),
-                        "no heartbeat_destinationN leads there: natives never begin their life check",
-                        "a heartbeat_destinationN for each other node");
-            }
+                    "heartbeat_hostname0",
+                    "there are " + destinations.size() + " heartbeat destinations",
+                    "at most " + ConfLimits.HEARTBEAT_LINKS_MAX);
         }
         return destinations;
-    }
-
-    /// The devices of all paths, if each path has one. The answer to a path without a device may arrive on any device.
-    private List<Heartbeat.Listener> legacyListeners(List<Heartbeat.Destination> destinations) {
-        List<String> addresses = configValues.list("wd_heartbeat_listen_addresses", ';');
-        if (!addresses.isEmpty()) {
-            return addresses.stream()
-                    .map(address -> new Heartbeat.Listener(concrete(address), Optional.empty()))
-                    .toList();
-        }
-        List<Optional<String>> devices =
-                destinations.stream().map(Heartbeat.Destination::device).distinct().toList();
-        return devices.isEmpty() || devices.contains(Optional.<String>empty())
-                ? List.of(new Heartbeat.Listener(Optional.empty(), Optional.empty()))
-                : devices.stream()
-                        .map(device -> new Heartbeat.Listener(Optional.empty(), device))
-                        .toList();
-    }
-
-    private static Optional<String> concrete(String address) {
-        return address.equals("*") ? Optional.empty() : Optional.of(address);
     }
 
     private int port(int index) {
-        return configValues.whole("heartbeat_port", index);
+        return configValues.whole("heartbeat_port" + index);
     }
 
     private List<String> devices(int index) {
-        return ValueText.list(configValues.text("heartbeat_device", index), ';');
+        return configValues.list("heartbeat_device" + index, ';');
     }
 
     private static Optional<String> at(List<String> list, int index) {

@@ -60,12 +60,12 @@ final class NodeConversion {
     Optional<String> place() {
         return text.firstOf(
                 List.of(
-                        "wd_port",
-                        "wd_hostname",
-                        "other_pgpool_hostname0",
-                        "wd_heartbeat_port",
+                        NodeKey.WD_PORT.own(),
+                        NodeKey.HOST.own(),
+                        NodeKey.HOST.old(1),
+                        NodeKey.HEARTBEAT_PORT.own(),
                         "use_watchdog",
-                        "port"));
+                        NodeKey.PGPOOL_PORT.own()));
     }
 
     void convert() {
@@ -74,11 +74,9 @@ final class NodeConversion {
         }
         convertSelf();
         for (NodeAddress node : nodes.subList(1, nodes.size())) {
-            int index = node.id().value() - 1;
-            int number = number(node.id());
-            text.rename("other_pgpool_hostname" + index, "hostname" + number);
-            text.rename("other_pgpool_port" + index, "pgpool_port" + number);
-            text.rename("other_wd_port" + index, "wd_port" + number);
+            for (NodeKey key : List.of(NodeKey.HOST, NodeKey.PGPOOL_PORT, NodeKey.WD_PORT)) {
+                text.rename(key.old(node.id().value()), key.today() + number(node.id()));
+            }
         }
     }
 
@@ -95,30 +93,32 @@ final class NodeConversion {
         }
     }
 
+    /// Renames a port of this node, or writes out its default after `place`.
+    void convertOwnPort(NodeKey key, Optional<String> place) {
+        if (text.has(key.own())) {
+            text.rename(key.own(), key.today() + own);
+        } else {
+            text.insert(
+                    place,
+                    key.today() + own + " = " + configValues.whole(key.own()),
+                    "the default of that time");
+        }
+    }
+
     private void convertSelf() {
-        String host = "hostname" + own;
+        String old = NodeKey.HOST.own();
+        String host = NodeKey.HOST.today() + own;
         String name = nodes.getFirst().host();
         String hint =
                 "the name of the host this was converted on; the others must know this node by it";
-        if (configValues.optional("wd_hostname").isPresent()) {
-            text.rename("wd_hostname", host);
-        } else if (text.has("wd_hostname")) {
-            text.set(
-                    "wd_hostname",
-                    host,
-                    "'" + name + "'",
-                    "it was empty, '" + name + "' is " + hint);
+        if (configValues.optional(old).isPresent()) {
+            text.rename(old, host);
+        } else if (text.has(old)) {
+            text.set(old, host, "'" + name + "'", "it was empty, '" + name + "' is " + hint);
         } else {
             text.insert(place(), host + " = '" + name + "'", hint);
         }
-        if (text.has("wd_port")) {
-            text.rename("wd_port", "wd_port" + own);
-        } else {
-            text.insert(
-                    place(),
-                    "wd_port" + own + " = " + nodes.getFirst().wdPort(),
-                    "the default of that time");
-        }
+        convertOwnPort(NodeKey.WD_PORT, place());
         text.insert(
                 place(),
                 "pgpool_port" + own + " = " + nodes.getFirst().pgpoolPort(),

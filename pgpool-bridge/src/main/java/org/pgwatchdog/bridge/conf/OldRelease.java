@@ -17,22 +17,6 @@ public enum OldRelease {
     /// Has the names of today with other defaults, so [#of] cannot tell it.
     V4_2("4.2");
 
-    private static final Set<String> NAMES =
-            Set.of(
-                    "wd_hostname",
-                    "wd_port",
-                    "other_pgpool_hostname",
-                    "other_pgpool_port",
-                    "other_wd_port",
-                    "wd_heartbeat_port",
-                    "heartbeat_destination",
-                    "heartbeat_destination_port",
-                    "ifconfig_path",
-                    "master_slave_mode",
-                    "master_slave_sub_mode",
-                    "replication_mode",
-                    "follow_master_command");
-
     private static final Set<String> FROM_3_5 =
             Set.of(
                     "allow_clear_text_frontend_auth",
@@ -132,7 +116,13 @@ public enum OldRelease {
 
     /// Whether the configuration has a parameter that only these releases have.
     public static boolean isOld(PgpoolConf conf) {
-        return hasAny(names(conf), NAMES);
+        return names(conf).stream()
+                .anyMatch(name -> LegacyParameters.isOld(name) || name.equals("replication_mode"));
+    }
+
+    /// Whether it has such a parameter, and does not name its nodes as today.
+    public static boolean needsConversion(PgpoolConf conf) {
+        return isOld(conf) && conf.find("hostname0").isEmpty();
     }
 
     /// The usual name of the release.

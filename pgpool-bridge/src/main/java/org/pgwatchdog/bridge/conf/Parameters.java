@@ -34,6 +34,11 @@ final class Parameters {
                 .orElseThrow(() -> new IllegalArgumentException("no parameter " + name));
     }
 
+    /// The parameter of a key that is known to have one.
+    static Parameter of(String key) {
+        return find(key).orElseThrow(() -> new IllegalArgumentException("no parameter " + key));
+    }
+
     /// The parameter that a written key stands for.
     ///
     /// @param key in lower case, with its index if it has one, aliases resolved

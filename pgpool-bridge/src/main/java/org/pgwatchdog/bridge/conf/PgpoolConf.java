@@ -75,6 +75,20 @@ public final class PgpoolConf {
         return Optional.ofNullable(winners.get(key));
     }
 
+    /// The effective value of `key`, which may be empty.
+    public Optional<String> value(String key) {
+        return find(key).map(ConfEntry::value);
+    }
+
+    /// The name that a parameter had up to 4.1, if the files have that one; otherwise `name`.
+    public String writtenName(String name) {
+        return LegacyParameters.ALIASES.entrySet().stream()
+                .filter(alias -> alias.getValue().equals(name) && find(alias.getKey()).isPresent())
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(name);
+    }
+
     /// The errors of reading, in the order of files and lines.
     public List<ConfProblem> problems() {
         return problems;

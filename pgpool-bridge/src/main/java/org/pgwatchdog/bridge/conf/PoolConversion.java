@@ -7,9 +7,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.pgwatchdog.bridge.conf.BridgeSettings.ClusteringMode;
 
-/// Converts the parameters that do not belong to the watchdog: renamed ones, the pool's mode, and removed ones.
+/// Converts single parameters: renamed ones, empty ones, the pool's mode, and removed ones.
 final class PoolConversion {
     private static final String CLUSTERING = "backend_clustering_mode";
+    private static final String WAS_EMPTY = "empty meant the default, which is the same now";
 
     private static final List<String> MODES =
             List.of(
@@ -18,10 +19,10 @@ final class PoolConversion {
                     "master_slave_sub_mode",
                     "parallel_mode");
 
+    /// Renamed parameters, besides [LegacyParameters#ALIASES].
     private static final Map<String, String> RENAMED =
             Map.of(
                     "fail_over_on_backend_error", "failover_on_backend_error",
-                    "follow_master_command", "follow_primary_command",
                     "white_function_list", "read_only_function_list",
                     "black_function_list", "write_function_list",
                     "white_memqcache_table_list", "cache_safe_memqcache_table_list",
@@ -48,12 +49,13 @@ final class PoolConversion {
     }
 
     void convert(OldRelease release) {
-        new TreeMap<>(RENAMED)
-                .forEach((old, modern) -> {
-                    if (text.has(old)) {
-                        text.rename(old, modern);
-                    }
-                });
+        for (String key : List.of("ping_path", "arping_path", "wd_lifecheck_query")) {
+            if (text.isEmpty(key)) {
+                text.commentOut(key, WAS_EMPTY);
+            }
+        }
+        LegacyParameters.ALIASES.forEach(this::rename);
+        RENAMED.forEach(this::rename);
         GONE.forEach(text::commentOut);
         BACKEND.forEach(this::giveIndex);
         values();
@@ -62,6 +64,14 @@ final class PoolConversion {
         }
         if (text.has("socket_dir") && !text.has("unix_socket_directories")) {
             text.insertCopy(Optional.of("socket_dir"), "unix_socket_directories", "socket_dir");
+        }
+    }
+
+    private void rename(String old, String today) {
+        if (text.isEmpty(old) && LegacyParameters.EMPTY_IS_DEFAULT.contains(today)) {
+            text.commentOut(old, WAS_EMPTY);
+        } else if (text.has(old)) {
+            text.rename(old, today);
         }
     }
 

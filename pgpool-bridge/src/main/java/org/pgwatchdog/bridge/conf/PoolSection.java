@@ -84,11 +84,11 @@ final class PoolSection {
 
     private PoolConfig.HealthCheck healthCheck(int backend) {
         return new PoolConfig.HealthCheck(
-                seconds(configValues.time("health_check_timeout", backend)),
-                seconds(configValues.time("health_check_period", backend)),
-                configValues.whole("health_check_max_retries", backend),
-                seconds(configValues.time("health_check_retry_delay", backend)),
-                (int) configValues.time("connect_timeout", backend).toMillis());
+                seconds(configValues.time("health_check_timeout" + backend)),
+                seconds(configValues.time("health_check_period" + backend)),
+                configValues.whole("health_check_max_retries" + backend),
+                seconds(configValues.time("health_check_retry_delay" + backend)),
+                (int) configValues.time("connect_timeout" + backend).toMillis());
     }
 
     private int scalar(String key) {

@@ -35,10 +35,10 @@ public record SettingsDiff(
         List<String> needRestart = new ArrayList<>();
         TreeSet<String> keys = new TreeSet<>(before.keySet());
         keys.addAll(after.keySet());
-        boolean legacy = current.peers().protocol() == WatchdogSettings.Protocol.V3;
+        ConfigValues defaults = current.values();
         for (String key : keys) {
             Optional<ConfEntry> now = Optional.ofNullable(after.get(key));
-            if (isSame(key, legacy, Optional.ofNullable(before.get(key)), now)) {
+            if (isSame(key, defaults, Optional.ofNullable(before.get(key)), now)) {
                 continue;
             }
             if (Parameters.find(key).map(Parameter::reloadable).orElse(false)
@@ -82,17 +82,14 @@ public record SettingsDiff(
 
     /// Compares effective values: a value that is not written is that of the name without an index, or the default.
     private static boolean isSame(
-            String key, boolean legacy, Optional<ConfEntry> before, Optional<ConfEntry> now) {
+            String key,
+            ConfigValues defaults,
+            Optional<ConfEntry> before,
+            Optional<ConfEntry> now) {
         Optional<String> fallback =
                 Parameters.find(key)
                         .filter(parameter -> parameter.name().equals(key))
-                        .flatMap(parameter ->
-                                parameter
-                                        .kind()
-                                        .canonical(
-                                                legacy
-                                                        ? LegacyParameters.defaultText(parameter)
-                                                        : parameter.defaultText()));
+                        .map(defaults::defaultOf);
         return before.map(ConfEntry::value)
                 .or(() -> fallback)
                 .equals(now.map(ConfEntry::value).or(() -> fallback));

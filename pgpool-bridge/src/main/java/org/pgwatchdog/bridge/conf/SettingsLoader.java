@@ -32,7 +32,9 @@ final class SettingsLoader {
                         problems,
                         warnings);
         int id =
-                GenerationSection.hasNodeId(names) ? nodeId(conf.directory(), nodeId, problems) : 0;
+                new GenerationSection(names).hasNodeId()
+                        ? nodeId(conf.directory(), nodeId, problems)
+                        : 0;
         EffectiveValues effective = new EffectiveValues(written.accepted(), conf.directory(), id);
         ConfigValues configValues =
                 new ConfigValues(effective, written.rejected(), problems, warnings);
@@ -67,18 +69,21 @@ final class SettingsLoader {
         WatchdogSettings.Auth auth = host.auth();
         BridgeSettings bridge = new BridgeSection(configValues).bridge();
         WatchdogSettings.Vip vip = new VipSection(configValues).vip();
-        List<NodeAddress> written = cluster.nodes();
-        generation.judgeValues(written);
-        generation.judgePool();
-        Optional<NodeId> index = cluster.localId(written);
-        if (index.isEmpty()) {
+        List<NodeAddress> nodes = cluster.nodes();
+        if (configValues.isLegacy()) {
+            generation.judgeLegacyValues(nodes);
+        }
+        NodeId local = cluster.localId(nodes).orElse(null);
+        if (local == null) {
             return Optional.empty();
         }
-        NodeAddress self = written.get(index.get().value());
-        WatchdogSettings.Heartbeat heartbeat =
-                generation.numbered(check.heartbeat(index.get(), written), index.get());
-        List<NodeAddress> nodes = generation.numbered(written, index.get());
-        NodeId local = configValues.isLegacy() ? NodeId.of(0) : index.get();
+        NodeAddress self = nodes.get(local.value());
+        WatchdogSettings.Heartbeat heartbeat = check.heartbeat(local, nodes);
+        if (configValues.isLegacy()) {
+            heartbeat = GenerationSection.ownFirst(heartbeat, local);
+            nodes = GenerationSection.ownFirst(nodes, local);
+            local = NodeId.of(0);
+        }
         WatchdogSettings.Local pgpool = host.local(self);
         WatchdogSettings.Ipc ipc = host.ipc(self);
         return Optional.of(
@@ -111,15 +116,23 @@ final class SettingsLoader {
         }
         Path file = directory.resolve(NODE_ID_FILE);
         try {
-            String text = SecretFile.read(file).strip();
-            if (text.matches("[0-9]{1,3}") && Integer.parseInt(text) <= NodeId.MAX) {
-                return Integer.parseInt(text);
+            OptionalInt id = writtenNodeId(directory);
+            if (id.isPresent() && id.getAsInt() <= NodeId.MAX) {
+                return id.getAsInt();
             }
             problems.add(new ConfSource(file, 1), "is not a node id", valid);
         } catch (IOException unusable) {
             problems.add(new ConfSource(file, 0), "the file " + unusable.getMessage(), valid);
         }
         return -1;
+    }
+
+    /// The number in the file of the node id; empty if the file has something else.
+    static OptionalInt writtenNodeId(Path directory) throws IOException {
+        String text = SecretFile.read(directory.resolve(NODE_ID_FILE)).strip();
+        return text.matches("[0-9]{1,3}")
+                ? OptionalInt.of(Integer.parseInt(text))
+                : OptionalInt.empty();
     }
 
     private SettingsLoader() {}

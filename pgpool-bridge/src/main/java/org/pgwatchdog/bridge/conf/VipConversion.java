@@ -6,6 +6,7 @@ import java.util.Optional;
 /// Converts the commands for the virtual IP, so that the old defaults stay in effect.
 final class VipConversion {
     private static final String VIP = "delegate_ip";
+    private static final List<String> COMMANDS = List.of("if_up_cmd", "if_down_cmd", "arping_cmd");
 
     private final ConfText text;
     private final ConfigValues configValues;
@@ -26,27 +27,17 @@ final class VipConversion {
         }
         if (release != OldRelease.V3_5_TO_4_1) {
             boolean used = configValues.optional(VIP).isPresent() || configValues.isRejected(VIP);
-            for (String key : List.of("if_up_cmd", "if_down_cmd", "arping_cmd")) {
+            for (String key : COMMANDS) {
                 keepDefault(key, used);
             }
             remarkAbsolute();
-        }
-        for (String key : List.of("ping_path", "arping_path", "wd_lifecheck_query")) {
-            if (text.value(key).filter(String::isEmpty).isPresent()) {
-                text.commentOut(key, "empty meant the default, which is the same now");
-            }
-        }
-        if (text.value("ifconfig_path").filter(String::isEmpty).isPresent()) {
-            text.commentOut("ifconfig_path", "empty meant the default, which is the same now");
-        } else if (text.has("ifconfig_path")) {
-            text.rename("ifconfig_path", "if_cmd_path");
         }
     }
 
     /// Writes out the old default of a command. The defaults of 4.x call `ip` with sudo, for a device that this host
     /// may not have.
     private void keepDefault(String key, boolean used) {
-        boolean empty = text.value(key).filter(String::isEmpty).isPresent();
+        boolean empty = text.isEmpty(key);
         String value = "'" + configValues.text(key) + "'";
         String why = "the default of 3.2 to 3.4; that of 4.x is another command";
         if (empty && used) {
@@ -59,7 +50,7 @@ final class VipConversion {
     }
 
     private void remarkAbsolute() {
-        for (String key : List.of("if_up_cmd", "if_down_cmd", "arping_cmd")) {
+        for (String key : COMMANDS) {
             if (configValues.text(key).startsWith("/")) {
                 text.remark(
                         key,

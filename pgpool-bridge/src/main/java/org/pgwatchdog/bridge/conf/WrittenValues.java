@@ -54,7 +54,7 @@ final class WrittenValues {
     WrittenValues judge() {
         Map<String, ConfEntry> winners = new TreeMap<>();
         for (ConfEntry entry : conf.entries()) {
-            String name = canonicalName(entry);
+            String name = canonicalName(entry.key());
             ConfEntry winner = new ConfEntry(name, entry.value(), entry.source());
             Optional.ofNullable(winners.put(name, winner))
                     .ifPresent(before -> warnOfOverriding(before, winner));
@@ -80,12 +80,9 @@ final class WrittenValues {
 
     /// Resolves the name of a setting. With the modern protocol the names of 3.x have no effect, and one that looks as
     /// if it had gets a warning.
-    private String canonicalName(ConfEntry entry) {
-        Optional<String> modern = Optional.ofNullable(LegacyParameters.ALIASES.get(entry.key()));
-        if (modern.isEmpty()) {
-            return Parameters.canonicalName(entry.key());
-        }
-        return legacy ? modern.get() : entry.key();
+    private String canonicalName(String key) {
+        return Parameters.canonicalName(
+                legacy ? LegacyParameters.ALIASES.getOrDefault(key, key) : key);
     }
 
     private void judge(ConfEntry entry) {
@@ -195,7 +192,7 @@ final class WrittenValues {
                 index.matches("0|[1-9][0-9]{0,2}")
                         && Integer.parseInt(index) < ConfLimits.HEARTBEAT_LINKS_MAX;
         boolean isLink =
-                parameter.name().startsWith("heartbeat_destination")
+                parameter.name().startsWith(NodeKey.HEARTBEAT_HOST.other())
                         || (legacy && parameter.name().equals("heartbeat_device"));
         int max = isLink ? ConfLimits.HEARTBEAT_LINKS_MAX : ConfLimits.NODES_MAX;
         if (fits && Integer.parseInt(index) < max) {
@@ -257,7 +254,7 @@ final class WrittenValues {
                             "is a PostgreSQL setting; neither pgpool nor pgwatchdog reads the files it names",
                             "include 'FILE', once for each file"));
         } else if (Parameters.names().contains(key)) {
-            boolean isNode = LegacyParameters.MODERN_NODES.contains(key);
+            boolean isNode = NodeKey.isToday(key);
             (isNode ? problems : warnings)
                     .add(
                             about(

@@ -6,15 +6,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.TreeMap;
 import org.pgwatchdog.bridge.conf.ConfConversion;
 import org.pgwatchdog.bridge.conf.ConfEntry;
+import org.pgwatchdog.bridge.conf.ConfLimits;
 import org.pgwatchdog.bridge.conf.ConfProblem;
 import org.pgwatchdog.bridge.conf.ConversionResult;
+import org.pgwatchdog.bridge.conf.NodeKey;
 import org.pgwatchdog.bridge.conf.OldRelease;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
 
@@ -37,9 +37,6 @@ record Configuration(
         Optional<PgpoolConf> own) {
     static final String FOLLOW_PRIMARY = "follow_primary_command";
 
-    /// The name of the same parameter in Pgpool-II 3.x to 4.1.
-    static final String OLD_FOLLOW = "follow_master_command";
-
     /// The name of the converted file, beside pgwatchdog's own file.
     private static final String CONVERTED = "pgpool.conf";
 
@@ -48,10 +45,10 @@ record Configuration(
         Path present = presentOwn(poolFile, ownFile);
         Optional<PgpoolConf> own =
                 Files.exists(present) ? Optional.of(readable(present)) : Optional.empty();
-        boolean isOld = OldRelease.isOld(original) && original.find("hostname0").isEmpty();
+
         Optional<OldRelease> release =
-                isOld ? Optional.of(OldRelease.of(original)) : Optional.empty();
-        boolean isNode = original.find("other_pgpool_hostname0").isPresent();
+                Optional.of(original).filter(OldRelease::needsConversion).map(OldRelease::of);
+        boolean isNode = original.find(NodeKey.HOST.old(1)).isPresent();
         if (isNode && release.equals(Optional.of(OldRelease.V3_2))) {
             throw new SetupRefusal(
                     poolFile
@@ -123,8 +120,8 @@ record Configuration(
         if (converted.isEmpty()) {
             return OptionalInt.empty();
         }
-        String port = original.find("wd_port").map(ConfEntry::value).orElse("9000");
-        String host = original.find("wd_hostname").map(ConfEntry::value).orElse("");
+        String port = original.value(NodeKey.WD_PORT.own()).orElse("9000");
+        String host = original.value(NodeKey.HOST.own()).orElse("");
         for (int id = 0; id < nodes().size(); id++) {
             boolean isHost = host.isEmpty() || poolValue("hostname" + id).equals(Optional.of(host));
             if (isHost && poolValue("wd_port" + id).equals(Optional.of(port))) {
@@ -156,13 +153,12 @@ record Configuration(
 
     /// The value that pgpool uses.
     Optional<String> poolValue(String key) {
-        return inFile(pool, key).map(ConfEntry::value);
+        return inFile(pool, key);
     }
 
-    private static Optional<ConfEntry> inFile(PgpoolConf file, String key) {
-        Optional<ConfEntry> entry = file.find(key);
-        return entry.or(
-                () -> key.equals(FOLLOW_PRIMARY) ? file.find(OLD_FOLLOW) : Optional.empty());
+    /// The value under the name of today, or else under the old one.
+    private static Optional<String> inFile(PgpoolConf file, String key) {
+        return file.value(key).or(() -> file.value(file.writtenName(key)));
     }
 
     /// What the operator had where an earlier setup has changed pgpool.conf: the newest copy beside the file tells that
@@ -173,7 +169,6 @@ record Configuration(
                 .filter(copy -> isOperators(copy.find("failover_command")))
                 .findFirst()
                 .flatMap(copy -> inFile(copy, key))
-                .map(ConfEntry::value)
                 .filter(text -> !text.isEmpty());
     }
 
@@ -196,24 +191,18 @@ record Configuration(
     /// The hosts of all nodes, in order from `hostname0` on. With the parameter names of 3.3 and 3.4, this node is the
     /// first.
     List<String> nodes() {
-        if (isLegacy()) {
-            return oldNodes();
-        }
-        Map<Integer, String> hosts = new TreeMap<>();
-        for (int id = 0; id < 128; id++) {
-            int number = id;
-            text("hostname" + id).ifPresent(host -> hosts.put(number, host));
-        }
-        return new ArrayList<>(hosts.values());
-    }
-
-    private List<String> oldNodes() {
         List<String> hosts = new ArrayList<>();
-        for (int id = 0; text("other_pgpool_hostname" + id).isPresent(); id++) {
-            hosts.add(text("other_pgpool_hostname" + id).orElseThrow());
+        if (!isLegacy()) {
+            for (int id = 0; id < ConfLimits.NODES_MAX; id++) {
+                text(NodeKey.HOST.today() + id).ifPresent(hosts::add);
+            }
+            return hosts;
+        }
+        for (int id = 1; text(NodeKey.HOST.old(id)).isPresent(); id++) {
+            hosts.add(text(NodeKey.HOST.old(id)).orElseThrow());
         }
         if (!hosts.isEmpty()) {
-            hosts.addFirst(text("wd_hostname").orElse("localhost"));
+            hosts.addFirst(text(NodeKey.HOST.own()).orElse("localhost"));
         }
         return hosts;
     }

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.ConfEdit;
-import org.pgwatchdog.bridge.conf.ConfEntry;
 import org.pgwatchdog.bridge.conf.OldRelease;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.control.HookEvent;
@@ -64,11 +63,7 @@ final class PoolChanges {
         }
         for (HookEvent event : HookEvent.values()) {
             String today = event.word() + "_command";
-            String key =
-                    conf.original().find(Configuration.OLD_FOLLOW).isPresent()
-                                    && today.equals(Configuration.FOLLOW_PRIMARY)
-                            ? Configuration.OLD_FOLLOW
-                            : today;
+            String key = conf.original().writtenName(today);
             Optional<String> now = value(key).filter(command -> !command.isEmpty());
             // With manage_replication the standbys stay attached while they turn to a new primary.
             boolean isIdle =
@@ -119,7 +114,7 @@ final class PoolChanges {
     }
 
     private Optional<String> value(String key) {
-        return conf.original().find(key).map(ConfEntry::value);
+        return conf.original().value(key);
     }
 
     /// The changes of pgpool.conf, one per line, each with the old value.

@@ -1,19 +1,12 @@
 package org.pgwatchdog.daemon.doctor.host;
 
-import java.util.Map;
-import java.util.Optional;
-import org.pgwatchdog.bridge.conf.ConfEntry;
+import org.pgwatchdog.bridge.conf.NodeKey;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.model.NodeAddress;
 
 /// The parameter names that the operator used, those of 3.4 or of 4.x, with the node numbers from the file.
 final class WrittenNames {
-    /// The 3.4 names of some settings; read with `watchdog_protocol = '3'`.
-    private static final Map<String, String> OLD =
-            Map.of(
-                    "if_cmd_path", "ifconfig_path",
-                    "follow_primary_command", "follow_master_command");
 
     private final PgpoolConf conf;
     private final WatchdogSettings settings;
@@ -25,46 +18,46 @@ final class WrittenNames {
 
     /// True if the nodes are configured with the parameters of 3.4.
     boolean isOld() {
-        return isLegacy() && conf.find("other_pgpool_hostname0").isPresent();
+        return isLegacy() && conf.find(NodeKey.HOST.old(1)).isPresent();
     }
 
-    boolean isLegacy() {
+    private boolean isLegacy() {
         return settings.peers().protocol() == WatchdogSettings.Protocol.V3;
     }
 
     /// The 3.4 name of a parameter if the file uses it, or else `name`.
     String of(String name) {
-        return Optional.ofNullable(OLD.get(name))
-                .filter(old -> isLegacy() && conf.find(old).isPresent())
-                .orElse(name);
+        return isLegacy() ? conf.writtenName(name) : name;
     }
 
     /// The parameter with this node's host name.
     String ownHost() {
-        return isOld() ? "wd_hostname" : "hostname" + ownNumber();
+        return own(NodeKey.HOST);
     }
 
     /// The parameter that tells which node this is.
     String identity() {
-        return isOld() ? "wd_hostname" : "pgpool_node_id (or --node-id)";
+        return isOld() ? ownHost() : "pgpool_node_id (or --node-id)";
     }
 
     /// The parameter with the port for peers.
     String ownWdPort() {
-        return isOld() ? "wd_port" : firstOf("wd_listen_port", "wd_port" + ownNumber());
+        return ownPort("wd_listen_port", NodeKey.WD_PORT);
     }
 
     /// The parameter with the port for heartbeats.
     String ownHeartbeatPort() {
-        return isOld()
-                ? "wd_heartbeat_port"
-                : firstOf("wd_heartbeat_listen_port", "heartbeat_port" + ownNumber());
+        return ownPort("wd_heartbeat_listen_port", NodeKey.HEARTBEAT_PORT);
     }
 
-    private String firstOf(String name, String otherwise) {
-        return conf.find(name).map(ConfEntry::value).filter(text -> !text.equals("0")).isPresent()
-                ? name
-                : otherwise;
+    /// `listenPort` if it takes the place of this node's port, otherwise the key of that.
+    private String ownPort(String listenPort, NodeKey port) {
+        boolean isSet = conf.value(listenPort).filter(text -> !text.equals("0")).isPresent();
+        return isSet && !isOld() ? listenPort : own(port);
+    }
+
+    private String own(NodeKey key) {
+        return isOld() ? key.own() : key.today() + ownNumber();
     }
 
     /// This node's number in the file. Internally, a node with the protocol of 3.3 and 3.4 is always 0.
