@@ -195,7 +195,7 @@ public record BridgeSettings(
         }
     }
 
-    /// With primaries that nobody suspends.
+    /// Only for programs written against an earlier release: no primary is fenced.
     public BridgeSettings(
             Mode mode,
             Endpoint pcp,
@@ -229,7 +229,7 @@ public record BridgeSettings(
                 false);
     }
 
-    /// With a leader that stays where it is.
+    /// Only for programs written against an earlier release: the leader does not follow the primary either.
     public BridgeSettings(
             Mode mode,
             Endpoint pcp,

@@ -34,56 +34,6 @@ public record EngineSettings(
         backends = List.copyOf(backends);
     }
 
-    /// The settings without `primary_fencing`.
-    public EngineSettings(
-            List<Backend> backends,
-            boolean primaryReplica,
-            boolean streaming,
-            Hooks hooks,
-            Duration searchPrimary,
-            Duration voteAgain,
-            boolean autoFailback,
-            Duration autoFailbackInterval,
-            boolean canApply,
-            boolean poolReplicates) {
-        this(
-                backends,
-                primaryReplica,
-                streaming,
-                hooks,
-                searchPrimary,
-                voteAgain,
-                autoFailback,
-                autoFailbackInterval,
-                canApply,
-                poolReplicates,
-                false);
-    }
-
-    /// The settings of backends that replicate among themselves, or not at all.
-    public EngineSettings(
-            List<Backend> backends,
-            boolean primaryReplica,
-            boolean streaming,
-            Hooks hooks,
-            Duration searchPrimary,
-            Duration voteAgain,
-            boolean autoFailback,
-            Duration autoFailbackInterval,
-            boolean canApply) {
-        this(
-                backends,
-                primaryReplica,
-                streaming,
-                hooks,
-                searchPrimary,
-                voteAgain,
-                autoFailback,
-                autoFailbackInterval,
-                canApply,
-                false);
-    }
-
     /// The settings of one backend.
     ///
     /// @param used false if no backend is configured with this id
@@ -126,5 +76,55 @@ public record EngineSettings(
             }
         }
         return -1;
+    }
+
+    /// Only for programs written against an earlier release: no primary is fenced.
+    public EngineSettings(
+            List<Backend> backends,
+            boolean primaryReplica,
+            boolean streaming,
+            Hooks hooks,
+            Duration searchPrimary,
+            Duration voteAgain,
+            boolean autoFailback,
+            Duration autoFailbackInterval,
+            boolean canApply,
+            boolean poolReplicates) {
+        this(
+                backends,
+                primaryReplica,
+                streaming,
+                hooks,
+                searchPrimary,
+                voteAgain,
+                autoFailback,
+                autoFailbackInterval,
+                canApply,
+                poolReplicates,
+                false);
+    }
+
+    /// Only for programs written against an earlier release: pgpool does not replicate either.
+    public EngineSettings(
+            List<Backend> backends,
+            boolean primaryReplica,
+            boolean streaming,
+            Hooks hooks,
+            Duration searchPrimary,
+            Duration voteAgain,
+            boolean autoFailback,
+            Duration autoFailbackInterval,
+            boolean canApply) {
+        this(
+                backends,
+                primaryReplica,
+                streaming,
+                hooks,
+                searchPrimary,
+                voteAgain,
+                autoFailback,
+                autoFailbackInterval,
+                canApply,
+                false);
     }
 }
