@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 /// Defines, reads and checks the parameters of the AWS methods of the virtual IP.
-final class AwsSection {
+record AwsSection(ConfigValues configValues) {
     /// The parameters that only pgwatchdog has.
     static final List<Parameter> OWN =
             List.of(
@@ -63,12 +63,6 @@ final class AwsSection {
                             "aws_route53_resolver",
                             text -> Validators.nameServer(text).isPresent(),
                             "an IPv4 or [IPv6] address of a name server, with :port if not 53"));
-
-    private final ConfigValues configValues;
-
-    AwsSection(ConfigValues configValues) {
-        this.configValues = configValues;
-    }
 
     AwsSettings aws() {
         return new AwsSettings(

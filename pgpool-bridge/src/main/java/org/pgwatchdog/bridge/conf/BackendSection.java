@@ -9,7 +9,7 @@ import org.pgwatchdog.bridge.conf.BridgeSettings.Login;
 import org.pgwatchdog.bridge.conf.Parameter.Index;
 
 /// Defines, reads and checks the parameters of the backends and of their health checks.
-final class BackendSection {
+record BackendSection(ConfigValues configValues) {
     /// The parameters of Pgpool-II.
     static final List<Parameter> NATIVE =
             List.of(
@@ -33,12 +33,6 @@ final class BackendSection {
                     Parameter.whole("health_check_max_retries", 0, 0).indexed(Index.OPTIONAL),
                     Parameter.seconds("health_check_retry_delay", "1s").indexed(Index.OPTIONAL),
                     Parameter.milliseconds("connect_timeout", "10000ms").indexed(Index.OPTIONAL));
-
-    private final ConfigValues configValues;
-
-    BackendSection(ConfigValues configValues) {
-        this.configValues = configValues;
-    }
 
     /// The configured backends by number; numbers in between that are not configured have port 0.
     List<Backend> backends() {

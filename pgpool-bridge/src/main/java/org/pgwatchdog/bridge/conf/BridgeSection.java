@@ -3,7 +3,6 @@ package org.pgwatchdog.bridge.conf;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import org.pgwatchdog.bridge.conf.BridgeSettings.Backend;
 import org.pgwatchdog.bridge.conf.BridgeSettings.ClusteringMode;
@@ -14,7 +13,7 @@ import org.pgwatchdog.bridge.conf.BridgeSettings.Mode;
 import org.pgwatchdog.bridge.conf.BridgeSettings.ReplicationCheck;
 
 /// Defines and reads the parameters of the bridge, and checks whether they suffice for its mode.
-final class BridgeSection {
+record BridgeSection(ConfigValues configValues) {
     private static final String PCP_CONF = "pcp.conf";
 
     /// Matches pgwatchdog's own command as a hook of pgpool, with any path and quotes.
@@ -81,12 +80,6 @@ final class BridgeSection {
                                     Duration.ofMillis(100), Duration.ofSeconds(10), "s", false),
                             "1s"));
 
-    private final ConfigValues configValues;
-
-    BridgeSection(ConfigValues configValues) {
-        this.configValues = configValues;
-    }
-
     BridgeSettings bridge() {
         Path directory = configValues.effective().directory();
         BridgeSettings bridge =
@@ -96,13 +89,13 @@ final class BridgeSection {
                                 configValues.optional("bridge_pcp_host").orElse("localhost"),
                                 configValues.whole("pcp_port")),
                         configValues.text("bridge_pcp_user"),
-                        path("bridge_pcp_passfile"),
+                        configValues.optionalPath("bridge_pcp_passfile"),
                         configValues.optional("bridge_pcp_listen").flatMap(Validators::endpoint),
                         directory.resolve(PCP_CONF),
                         configValues.time("bridge_poll_interval"),
                         clusteringMode(configValues),
                         new BackendSection(configValues).backends(),
-                        path("pool_passwd"),
+                        configValues.optionalPath("pool_passwd"),
                         replication(),
                         failover(),
                         commands(),
@@ -172,33 +165,19 @@ final class BridgeSection {
                 configValues.text(RECOVERY_END));
     }
 
-    private Optional<Path> path(String key) {
-        return configValues
-                .optional(key)
-                .map(_ -> configValues.path(key, configValues.effective().directory()));
-    }
-
     private void judge(BridgeSettings bridge) {
         judgeRecovery(bridge.commands());
         judgePrimary(bridge);
         ReplicationSettings.judge(configValues, bridge);
-        switch (bridge.mode()) {
-            case OFF -> {}
-            case RELAY -> {
-                judgeCommands();
-                if (bridge.pcpUser().isEmpty() && configValues.flag("local_pgpool")) {
-                    configValues.warning(
-                            "bridge_pcp_user",
-                            "is not set: what other nodes decide does not reach the local pgpool, only"
-                                    + " the hooks work",
-                            "a user of the local pgpool's pcp.conf");
-                }
-            }
-            case MANAGED -> {
-                judgeCommands();
-                judgeOrders(bridge);
-                judgeHealthChecks(bridge.backends());
-            }
+        if (bridge.mode() == Mode.OFF) {
+            return;
+        }
+        judgeCommands();
+        if (bridge.pcpUser().isEmpty() && configValues.flag("local_pgpool")) {
+            reportNoPcpUser(bridge.mode());
+        }
+        if (bridge.mode() == Mode.MANAGED) {
+            judgeHealthChecks(bridge.backends());
         }
     }
 
@@ -248,12 +227,19 @@ final class BridgeSection {
         }
     }
 
-    private void judgeOrders(BridgeSettings bridge) {
-        if (bridge.pcpUser().isEmpty() && configValues.flag("local_pgpool")) {
+    private void reportNoPcpUser(Mode mode) {
+        String valid = "a user of the local pgpool's pcp.conf";
+        if (mode == Mode.MANAGED) {
             configValues.problem(
                     "bridge_pcp_user",
                     "is not set, and bridge_mode is 'managed': pgpool could not be told to attach or detach",
-                    "a user of the local pgpool's pcp.conf");
+                    valid);
+        } else {
+            configValues.warning(
+                    "bridge_pcp_user",
+                    "is not set: what other nodes decide does not reach the local pgpool, only"
+                            + " the hooks work",
+                    valid);
         }
     }
 

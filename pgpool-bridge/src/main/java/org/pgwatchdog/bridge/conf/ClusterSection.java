@@ -17,7 +17,7 @@ import org.pgwatchdog.core.model.VoteLifetime;
 import org.pgwatchdog.core.model.WatchdogConfig;
 
 /// Defines, reads and checks the parameters of the core: the nodes, which of them is this one, and how the cluster decides.
-final class ClusterSection {
+record ClusterSection(ConfigValues configValues) {
     /// The version that this build announces: the newest release whose protocol it speaks. Natives show it, cut to 9
     /// characters.
     static final String ANNOUNCED_VERSION = "4.7.2";
@@ -62,12 +62,6 @@ final class ClusterSection {
                             text -> WitnessSettings.parse(text, Optional.empty()).isPresent(),
                             "s3://BUCKET/FOLDER, or the absolute path of a directory that both hosts mount"),
                     Parameter.limitedTime("leader_deadtime", Duration.ofMillis(500), ""));
-
-    private final ConfigValues configValues;
-
-    ClusterSection(ConfigValues configValues) {
-        this.configValues = configValues;
-    }
 
     /// The configured nodes; empty after a problem.
     List<NodeAddress> nodes() {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import org.pgwatchdog.core.model.NodeAddress;
 /// Converts a configuration of Pgpool-II 3.2 to 4.1 to the form of 4.2 and later. Parameters are renamed, merged, or
 /// commented out with the reason; comments, the order and all other lines stay. One of 4.2 only gets its defaults written out.
 public final class ConfConversion {
-    private static final String READABLE = "a readable configuration file";
 
     /// Converts one file.
     ///
@@ -41,16 +39,28 @@ public final class ConfConversion {
 
     private static ConversionResult convert(
             Path file, OptionalInt given, Optional<OldRelease> from) {
-        int nodeId = given.orElse(0);
         PgpoolConf conf = PgpoolConf.read(List.of(file));
         ConfProblems problems = new ConfProblems();
         problems.addAll(conf.problems());
         if (!problems.isEmpty()) {
             return new ConversionResult.Refused(problems.list());
         }
-        if (from.equals(Optional.of(OldRelease.V4_2))) {
-            return keepDefaults(conf, file);
+        try {
+            return from.equals(Optional.of(OldRelease.V4_2))
+                    ? keepDefaults(conf, file)
+                    : convertNames(conf, file, given, from.orElse(OldRelease.of(conf)));
+        } catch (IOException unreadable) {
+            return refused(
+                    file,
+                    "cannot be read: " + SecretFile.why(unreadable),
+                    "a readable configuration file");
         }
+    }
+
+    private static ConversionResult convertNames(
+            PgpoolConf conf, Path file, OptionalInt given, OldRelease release) throws IOException {
+        int nodeId = given.orElse(0);
+        ConfProblems problems = new ConfProblems();
         judge(conf, file, problems);
         if (!problems.isEmpty()) {
             return new ConversionResult.Refused(problems.list());
@@ -70,58 +80,40 @@ public final class ConfConversion {
             problems.sort(conf.files());
             return new ConversionResult.Refused(problems.list());
         }
-        try {
-            ConfText text = new ConfText(file, Files.readAllBytes(file));
-            OldRelease release = from.orElse(OldRelease.of(conf));
-            NodeConversion cluster =
-                    new NodeConversion(
-                            text, configValues, nodes, NodeConversion.numbers(nodes, given));
-            cluster.convert();
-            if (release == OldRelease.V3_2) {
-                cluster.keepQueries();
-            } else {
-                new HeartbeatConversion(text, nodes, cluster, paths)
-                        .convert(configValues.whole(NodeKey.HEARTBEAT_PORT.own()));
-            }
-            new VipConversion(text, configValues).convert(release);
-            new PoolConversion(text, configValues).convert(release);
-            new DefaultConversion(text, configValues).convert(release);
-            return new ConversionResult.Converted(
-                    new String(text.content(), StandardCharsets.ISO_8859_1),
-                    text.changes(),
-                    release,
-                    hosts(nodes, cluster));
-        } catch (IOException unreadable) {
-            return refused(file, "cannot be read: " + SecretFile.why(unreadable), READABLE);
+        ConfText text = new ConfText(file, Files.readAllBytes(file));
+        NodeConversion cluster =
+                new NodeConversion(text, configValues, nodes, NodeConversion.numbers(nodes, given));
+        cluster.convert();
+        if (release == OldRelease.V3_2) {
+            cluster.keepQueries();
+        } else {
+            new HeartbeatConversion(text, nodes, cluster, paths)
+                    .convert(configValues.whole(NodeKey.HEARTBEAT_PORT.own()));
         }
+        new VipConversion(text, configValues).convert(release);
+        new PoolConversion(text, configValues).convert(release);
+        FormerDefaults.writeOut(release, text, configValues);
+        return converted(text, release, cluster.hosts());
     }
 
-    private static ConversionResult keepDefaults(PgpoolConf conf, Path file) {
+    private static ConversionResult keepDefaults(PgpoolConf conf, Path file) throws IOException {
         if (OldRelease.needsConversion(conf)) {
             return refused(file, "has the names of 4.1 or earlier", "another release for --from");
         }
-        try {
-            ConfText text = new ConfText(file, Files.readAllBytes(file));
-            FormerDefaults.missingIn(conf)
-                    .forEach((key, value) ->
-                            text.insert(
-                                    Optional.empty(),
-                                    key + " = " + ConfEdit.written(value),
-                                    "the default of 4.2; it changed in 4.3"));
-            return new ConversionResult.Converted(
-                    new String(text.content(), StandardCharsets.ISO_8859_1),
-                    text.changes(),
-                    OldRelease.V4_2,
-                    List.of());
-        } catch (IOException unreadable) {
-            return refused(file, "cannot be read: " + SecretFile.why(unreadable), READABLE);
-        }
+        ConfText text = new ConfText(file, Files.readAllBytes(file));
+        FormerDefaults.writeOut(conf, text);
+        return converted(text, OldRelease.V4_2, List.of());
+    }
+
+    private static ConversionResult converted(
+            ConfText text, OldRelease release, List<String> hosts) {
+        String content = new String(text.content(), StandardCharsets.ISO_8859_1);
+        return new ConversionResult.Converted(content, text.changes(), release, hosts);
     }
 
     private static ConversionResult refused(Path file, String problem, String valid) {
-        ConfProblems problems = new ConfProblems();
-        problems.add(new ConfSource(file, 0), problem, valid);
-        return new ConversionResult.Refused(problems.list());
+        return new ConversionResult.Refused(
+                List.of(ConfProblem.at(new ConfSource(file, 0), problem, valid)));
     }
 
     /// Reports a file that has nothing to convert, or that cannot be converted.
@@ -169,14 +161,6 @@ public final class ConfConversion {
         Set<String> rejected = written.rejected();
         return new ConfigValues(
                 new EffectiveValues(values, conf.directory(), 0), rejected, problems, warnings);
-    }
-
-    private static List<String> hosts(List<NodeAddress> nodes, NodeConversion cluster) {
-        String[] hosts = new String[nodes.size()];
-        for (NodeAddress node : nodes) {
-            hosts[cluster.number(node.id())] = node.host();
-        }
-        return new ArrayList<>(List.of(hosts));
     }
 
     private ConfConversion() {}

@@ -29,16 +29,11 @@ final class ConfLine {
     static final class SyntaxError extends Exception {
         private static final long serialVersionUID = 1L;
         private final String valid;
-        private final boolean isIgnored;
+        private boolean isIgnored;
 
         SyntaxError(String wrong, String valid) {
-            this(wrong, valid, false);
-        }
-
-        private SyntaxError(String wrong, String valid, boolean isIgnored) {
             super(wrong, null, false, false);
             this.valid = valid;
-            this.isIgnored = isIgnored;
         }
 
         /// Whether the line sets a parameter of pgpool that pgwatchdog does not read.
@@ -46,16 +41,8 @@ final class ConfLine {
             return isIgnored;
         }
 
-        private SyntaxError ignored() {
-            return new SyntaxError(wrong(), valid, true);
-        }
-
-        String wrong() {
-            return String.valueOf(getMessage());
-        }
-
-        String valid() {
-            return valid;
+        ConfProblem at(ConfSource where) {
+            return ConfProblem.at(where, String.valueOf(getMessage()), valid);
         }
     }
 
@@ -93,7 +80,8 @@ final class ConfLine {
         try {
             return Optional.of(value(key, keyStart));
         } catch (SyntaxError error) {
-            throw NativeParameters.isLeftAlone(key) ? error.ignored() : error;
+            error.isIgnored = NativeParameters.isLeftAlone(key);
+            throw error;
         }
     }
 

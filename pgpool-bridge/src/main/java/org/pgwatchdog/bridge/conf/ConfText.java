@@ -70,12 +70,7 @@ final class ConfText {
 
     /// Renames the setting and keeps its value.
     void rename(String key, String newKey) {
-        dropOverridden(key);
-        ConfLine.Setting setting = setting(key);
-        String line = lines.get(last(key));
-        lines.set(
-                last(key),
-                line.substring(0, setting.keyStart()) + newKey + line.substring(setting.keyEnd()));
+        replace(key, setting(key).keyEnd(), newKey);
         note(last(key), key + " is now " + newKey);
     }
 
@@ -83,17 +78,16 @@ final class ConfText {
     ///
     /// @param value as it is to be written, with quotes
     void set(String key, String newKey, String value, String why) {
+        replace(key, setting(key).valueEnd(), newKey + " = " + latin1(value));
+        note(last(key), key + " is now " + newKey + ": " + why);
+    }
+
+    /// Replaces the effective line of `key` from the key's start to `end`.
+    private void replace(String key, int end, String text) {
         dropOverridden(key);
-        ConfLine.Setting setting = setting(key);
         String line = lines.get(last(key));
         lines.set(
-                last(key),
-                line.substring(0, setting.keyStart())
-                        + newKey
-                        + " = "
-                        + latin1(value)
-                        + line.substring(setting.valueEnd()));
-        note(last(key), key + " is now " + newKey + ": " + why);
+                last(key), line.substring(0, setting(key).keyStart()) + text + line.substring(end));
     }
 
     /// Comments out all lines of `key` and adds the reason above them.

@@ -35,6 +35,11 @@ final class ConfigValues {
         this.warnings = warnings;
     }
 
+    /// Access to values that were accepted before.
+    ConfigValues(EffectiveValues effective) {
+        this(effective, Set.of(), new ConfProblems(), new ConfProblems());
+    }
+
     EffectiveValues effective() {
         return effective;
     }
@@ -133,6 +138,11 @@ final class ConfigValues {
             problem(name, "is no possible path", "a path");
             return fallback;
         }
+    }
+
+    /// The same for a path that may be switched off by the empty text.
+    Optional<Path> optionalPath(String name) {
+        return optional(name).map(_ -> path(name, effective.directory()));
     }
 
     /// The default directory for sockets: that of Debian's packages if it exists, otherwise that of the original

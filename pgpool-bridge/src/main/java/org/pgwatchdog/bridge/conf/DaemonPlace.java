@@ -26,7 +26,6 @@ public record DaemonPlace(Path directory, int wdPort) {
             return Optional.empty();
         }
         try {
-
             Optional<Integer> port =
                     ownPort(conf, nodeId)
                             .flatMap(ValueText::whole)

@@ -11,19 +11,13 @@ import org.pgwatchdog.core.model.NodeId;
 
 /// Checks whether the names and values match `watchdog_protocol`, and numbers the nodes as that protocol generation
 /// does.
-final class GenerationSection {
+record GenerationSection(ConfigValues configValues) {
     private static final String CONVERT =
             "the names of 4.2 and later, which 'pgwatchdog convert-config FILE' writes, or"
                     + " watchdog_protocol = '3'";
 
     /// With a shorter deadtime, natives of that generation would count as dead between two checks.
     private static final Duration DEADTIME_MIN = Duration.ofMillis(500);
-
-    private final ConfigValues configValues;
-
-    GenerationSection(ConfigValues configValues) {
-        this.configValues = configValues;
-    }
 
     /// Whether this node is identified by its number: not with the names of 3.x, nor where both kinds of names are
     /// mixed.

@@ -11,25 +11,10 @@ import org.pgwatchdog.core.model.NodeId;
 
 /// Converts the paths of the heartbeat. Old releases have a list of destinations; since 4.2 each node has addresses,
 /// devices and one port.
-final class HeartbeatConversion {
-    private final ConfText text;
-    private final List<NodeAddress> nodes;
-    private final NodeConversion numbers;
-    private final List<HeartbeatPath> paths;
-
-    /// A conversion of checked values.
-    ///
-    /// @param nodes this node, then the others
-    HeartbeatConversion(
-            ConfText text,
-            List<NodeAddress> nodes,
-            NodeConversion numbers,
-            List<HeartbeatPath> paths) {
-        this.text = text;
-        this.nodes = nodes;
-        this.numbers = numbers;
-        this.paths = paths;
-    }
+///
+/// @param nodes this node, then the others
+record HeartbeatConversion(
+        ConfText text, List<NodeAddress> nodes, NodeConversion numbers, List<HeartbeatPath> paths) {
 
     /// Converts all paths.
     ///

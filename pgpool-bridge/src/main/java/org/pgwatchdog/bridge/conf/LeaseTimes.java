@@ -8,18 +8,12 @@ import org.pgwatchdog.core.model.WatchdogConfig.Lease;
 /// Determines how soon a silent leader is replaced. With natives in the cluster that takes `wd_heartbeat_deadtime`.
 /// Among pgwatchdog nodes it takes `leader_deadtime`, which may be shorter, because leases and terms make it harmless
 /// to suspect a leader that is only slow.
-final class LeaseTimes {
+record LeaseTimes(ConfigValues configValues) {
     /// The value of the tests in docs/performance.md, in which no load made a busy leader count as dead.
     private static final Duration LEADER_DEADTIME = Duration.ofSeconds(3);
 
     /// Longer, because a call to AWS must end within the lease, and some take seconds.
     private static final Duration LEADER_DEADTIME_AWS = Duration.ofSeconds(6);
-
-    private final ConfigValues configValues;
-
-    LeaseTimes(ConfigValues configValues) {
-        this.configValues = configValues;
-    }
 
     /// @param length `vip_lease`, or its default
     Lease withLength(Duration length) {

@@ -12,13 +12,7 @@ import org.pgwatchdog.core.model.NodeId;
 
 /// Reads the cluster and its heartbeat from the parameters of Pgpool-II 3.x: this node first, then the others in the order of their
 /// numbers, as natives list them (protocol v3, 8.1).
-final class LegacyNodes {
-
-    private final ConfigValues configValues;
-
-    LegacyNodes(ConfigValues configValues) {
-        this.configValues = configValues;
-    }
+record LegacyNodes(ConfigValues configValues) {
 
     /// One path of the heartbeat.
     ///

@@ -13,7 +13,7 @@ import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 
 /// Defines, reads and checks the parameters of the life check and the paths of the heartbeat.
-final class LifecheckSection {
+record LifecheckSection(ConfigValues configValues) {
     /// The parameters of Pgpool-II.
     static final List<Parameter> NATIVE =
             List.of(
@@ -49,14 +49,7 @@ final class LifecheckSection {
                     Parameter.text("wd_lifecheck_password", "").hidden().appliedByReload(),
                     Parameter.text("pool_passwd", "pool_passwd"));
 
-    private final ConfigValues configValues;
-
-    LifecheckSection(ConfigValues configValues) {
-        this.configValues = configValues;
-    }
-
     Lifecheck lifecheck() {
-        Optional<String> passwd = configValues.optional("pool_passwd");
         return new Lifecheck(
                 method(configValues),
                 configValues.time("wd_interval"),
@@ -65,14 +58,12 @@ final class LifecheckSection {
                 configValues.text("wd_lifecheck_dbname"),
                 configValues.text("wd_lifecheck_user"),
                 Secret.of(configValues.text("wd_lifecheck_password")),
-                passwd.map(_ ->
-                        configValues.path("pool_passwd", configValues.effective().directory())),
+                configValues.optionalPath("pool_passwd"),
                 configValues.list("trusted_servers", ','),
                 configValues.text("trusted_server_command"));
     }
 
     Heartbeat heartbeat(NodeId local, List<NodeAddress> nodes) {
-
         boolean used = method(configValues) == LifecheckMethod.HEARTBEAT;
         if (used
                 && configValues

@@ -14,16 +14,14 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings.LogFormat;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.LogLevel;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.Partition;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.PartitionAction;
+import org.pgwatchdog.bridge.ipc.IpcLimits;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.wire.auth.AuthMethod;
 import org.pgwatchdog.wire.auth.WatchdogKey;
 
 /// Defines, reads and checks the parameters of this host: its pgpool, the sockets, the log, and the cluster's key.
-final class LocalSection {
+record LocalSection(ConfigValues configValues) {
     private static final String ACCEPTED = "wd_authkey_accepted";
-
-    /// Longest path of a Unix-domain socket (protocol v4, 16.1).
-    private static final int SOCKET_PATH_BYTES_MAX = 107;
 
     /// Created by the package or the service (`StateDirectory=`); survives a restart of the host.
     private static final Path STATE = Path.of("/var/lib/pgwatchdog");
@@ -77,12 +75,6 @@ final class LocalSection {
                             .appliedByReload(),
                     Parameter.choice("np_action", "warn", "step-down").appliedByReload());
 
-    private final ConfigValues configValues;
-
-    LocalSection(ConfigValues configValues) {
-        this.configValues = configValues;
-    }
-
     Auth auth() {
         WatchdogKey key = key("wd_authkey");
         WatchdogKey accepted = key(ACCEPTED);
@@ -111,11 +103,11 @@ final class LocalSection {
     Ipc ipc(NodeAddress self) {
         Ipc ipc = new Ipc(socketDirectory(), self.wdPort());
         int length = ipc.socket().toString().getBytes(StandardCharsets.UTF_8).length;
-        if (length > SOCKET_PATH_BYTES_MAX) {
+        if (length > IpcLimits.PATH_BYTES_MAX) {
             configValues.problem(
                     "wd_ipc_socket_dir",
                     "is too long for a socket's path",
-                    "a directory whose socket has at most " + SOCKET_PATH_BYTES_MAX + " bytes");
+                    "a directory whose socket has at most " + IpcLimits.PATH_BYTES_MAX + " bytes");
         }
         return ipc;
     }

@@ -5,33 +5,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 
 /// Converts the description of the nodes. Old releases describe this node and the others separately; since 4.2 all
 /// nodes are in one numbered list.
-final class NodeConversion {
-    private final ConfText text;
-    private final ConfigValues configValues;
-    private final List<NodeAddress> nodes;
-    private final List<Integer> numbers;
-    private final int own;
-
-    /// A conversion of checked values.
-    ///
-    /// @param nodes this node, then the others
-    /// @param numbers their new numbers
-    NodeConversion(
-            ConfText text,
-            ConfigValues configValues,
-            List<NodeAddress> nodes,
-            List<Integer> numbers) {
-        this.text = text;
-        this.configValues = configValues;
-        this.nodes = nodes;
-        this.numbers = List.copyOf(numbers);
-        this.own = numbers.getFirst();
-    }
+///
+/// @param nodes this node, then the others
+/// @param numbers their new numbers
+record NodeConversion(
+        ConfText text, ConfigValues configValues, List<NodeAddress> nodes, List<Integer> numbers) {
 
     /// The numbers for this node and the others, which get the remaining ones in their order.
     ///
@@ -54,6 +38,13 @@ final class NodeConversion {
     /// The new number of a node.
     int number(NodeId old) {
         return numbers.get(old.value());
+    }
+
+    /// The host of each node by its new number.
+    List<String> hosts() {
+        return IntStream.range(0, nodes.size())
+                .mapToObj(number -> nodes.get(numbers.indexOf(number)).host())
+                .toList();
     }
 
     /// The setting after which lines about this node are added.
@@ -96,18 +87,18 @@ final class NodeConversion {
     /// Renames a port of this node, or writes out its default after `place`.
     void convertOwnPort(NodeKey key, Optional<String> place) {
         if (text.has(key.own())) {
-            text.rename(key.own(), key.today() + own);
+            text.rename(key.own(), key.today() + numbers.getFirst());
         } else {
             text.insert(
                     place,
-                    key.today() + own + " = " + configValues.whole(key.own()),
+                    key.today() + numbers.getFirst() + " = " + configValues.whole(key.own()),
                     "the default of that time");
         }
     }
 
     private void convertSelf() {
         String old = NodeKey.HOST.own();
-        String host = NodeKey.HOST.today() + own;
+        String host = NodeKey.HOST.today() + numbers.getFirst();
         String name = nodes.getFirst().host();
         String hint =
                 "the name of the host this was converted on; the others must know this node by it";
@@ -121,7 +112,7 @@ final class NodeConversion {
         convertOwnPort(NodeKey.WD_PORT, place());
         text.insert(
                 place(),
-                "pgpool_port" + own + " = " + nodes.getFirst().pgpoolPort(),
+                "pgpool_port" + numbers.getFirst() + " = " + nodes.getFirst().pgpoolPort(),
                 "the same as port");
     }
 }

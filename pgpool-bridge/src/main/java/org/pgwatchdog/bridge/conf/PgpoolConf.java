@@ -198,8 +198,7 @@ public final class PgpoolConf {
                         accept(setting.get(), where, depth);
                     }
                 } catch (ConfLine.SyntaxError error) {
-                    (error.isIgnored() ? warnings : problems)
-                            .add(where, error.wrong(), error.valid());
+                    (error.isIgnored() ? warnings : problems).add(error.at(where));
                 }
             }
         }

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.pgwatchdog.bridge.conf.BridgeSettings.ClusteringMode;
 
 /// Converts single parameters: renamed ones, empty ones, the pool's mode, and removed ones.
-final class PoolConversion {
+record PoolConversion(ConfText text, ConfigValues configValues) {
     private static final String CLUSTERING = "backend_clustering_mode";
     private static final String WAS_EMPTY = "empty meant the default, which is the same now";
 
@@ -39,14 +39,6 @@ final class PoolConversion {
                     "backend_application_name");
 
     private static final Map<String, String> GONE = gone();
-
-    private final ConfText text;
-    private final ConfigValues configValues;
-
-    PoolConversion(ConfText text, ConfigValues configValues) {
-        this.text = text;
-        this.configValues = configValues;
-    }
 
     void convert(OldRelease release) {
         for (String key : List.of("ping_path", "arping_path", "wd_lifecheck_query")) {
@@ -118,13 +110,12 @@ final class PoolConversion {
 
     private void clusteringMode(ClusteringMode mode) {
         String value = "'" + mode.name().toLowerCase(Locale.ROOT) + "'";
+        String switchOfMode =
+                mode == ClusteringMode.NATIVE_REPLICATION
+                        ? "replication_mode"
+                        : "master_slave_mode";
         Optional<String> place =
-                text.firstOf(
-                                List.of(
-                                        mode == ClusteringMode.NATIVE_REPLICATION
-                                                ? "replication_mode"
-                                                : "master_slave_mode"))
-                        .or(() -> text.firstOf(MODES));
+                Optional.of(switchOfMode).filter(text::has).or(() -> text.firstOf(MODES));
         for (String key : MODES) {
             if (text.has(key) && !place.equals(Optional.of(key))) {
                 text.commentOut(

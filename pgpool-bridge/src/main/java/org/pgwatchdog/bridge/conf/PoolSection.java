@@ -11,7 +11,7 @@ import org.pgwatchdog.wire.peer.PoolConfigKeys;
 
 /// Defines and reads the parameters of pgpool that a node sends to its leader. A native leader gets the same values as
 /// its own parser would read from the same file (protocol v4, 17.4).
-final class PoolSection {
+record PoolSection(ConfigValues configValues) {
     /// The parameters that are read only for the leader, which compares them.
     static final List<Parameter> NATIVE =
             List.of(
@@ -47,12 +47,6 @@ final class PoolSection {
                             .appliedByReload(),
                     Parameter.flag("insert_lock", true).appliedByReload(),
                     Parameter.flag("memory_cache_enabled", false).appliedByReload());
-
-    private final ConfigValues configValues;
-
-    PoolSection(ConfigValues configValues) {
-        this.configValues = configValues;
-    }
 
     PoolConfig config(NodeId local, List<NodeAddress> nodes, List<Backend> backends) {
         List<PoolConfig.Setting> settings = new ArrayList<>();

@@ -56,15 +56,13 @@ public record SettingsDiff(
         EffectiveValues values =
                 new EffectiveValues(
                         merged, current.effective().directory(), current.effective().nodeId());
-        return switch (SettingsLoader.rebuild(values)) {
-            case SettingsResult.Loaded(var settings, var _) ->
-                    new SettingsDiff(applied, needRestart, settings);
-            case SettingsResult.Invalid _ -> {
-                needRestart.addAll(applied);
-                needRestart.sort(Comparator.naturalOrder());
-                yield new SettingsDiff(List.of(), needRestart, current);
-            }
-        };
+        Optional<WatchdogSettings> settings = SettingsLoader.rebuild(values);
+        if (settings.isPresent()) {
+            return new SettingsDiff(applied, needRestart, settings.get());
+        }
+        needRestart.addAll(applied);
+        needRestart.sort(Comparator.naturalOrder());
+        return new SettingsDiff(List.of(), needRestart, current);
     }
 
     /// Whether the key and the one that is accepted beside it change places. Any other new key would cut this node off

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 
@@ -25,39 +24,20 @@ final class SettingsLoader {
         warnings.addAll(conf.warnings());
         boolean legacy = LegacyParameters.isMeant(conf);
         WrittenValues written = new WrittenValues(conf, legacy, problems, warnings).judge();
-        ConfigValues names =
-                new ConfigValues(
-                        new EffectiveValues(written.accepted(), conf.directory(), 0),
-                        written.rejected(),
-                        problems,
-                        warnings);
-        int id =
-                new GenerationSection(names).hasNodeId()
-                        ? nodeId(conf.directory(), nodeId, problems)
-                        : 0;
-        EffectiveValues effective = new EffectiveValues(written.accepted(), conf.directory(), id);
-        ConfigValues configValues =
-                new ConfigValues(effective, written.rejected(), problems, warnings);
-        Optional<WatchdogSettings> settings = build(configValues);
+        boolean hasNodeId = new GenerationSection(written.values(0)).hasNodeId();
+        int id = hasNodeId ? nodeId(conf.directory(), nodeId, problems) : 0;
+        Optional<WatchdogSettings> settings = build(written.values(id));
         problems.sort(conf.files());
         warnings.sort(conf.files());
-        return result(settings, problems, warnings);
-    }
-
-    /// Settings from values that were accepted before.
-    static SettingsResult rebuild(EffectiveValues effective) {
-        ConfProblems problems = new ConfProblems();
-        ConfProblems warnings = new ConfProblems();
-        Optional<WatchdogSettings> settings =
-                build(new ConfigValues(effective, Set.of(), problems, warnings));
-        return result(settings, problems, warnings);
-    }
-
-    private static SettingsResult result(
-            Optional<WatchdogSettings> settings, ConfProblems problems, ConfProblems warnings) {
         return settings.isPresent() && problems.isEmpty()
                 ? new SettingsResult.Loaded(settings.get(), warnings.list())
                 : new SettingsResult.Invalid(problems.list());
+    }
+
+    /// Settings from values that were accepted before; empty if they do not go together.
+    static Optional<WatchdogSettings> rebuild(EffectiveValues effective) {
+        ConfigValues configValues = new ConfigValues(effective);
+        return build(configValues).filter(_ -> !configValues.hasProblems());
     }
 
     private static Optional<WatchdogSettings> build(ConfigValues configValues) {

@@ -4,17 +4,9 @@ import java.util.List;
 import java.util.Optional;
 
 /// Converts the commands for the virtual IP, so that the old defaults stay in effect.
-final class VipConversion {
+record VipConversion(ConfText text, ConfigValues configValues) {
     private static final String VIP = "delegate_ip";
     private static final List<String> COMMANDS = List.of("if_up_cmd", "if_down_cmd", "arping_cmd");
-
-    private final ConfText text;
-    private final ConfigValues configValues;
-
-    VipConversion(ConfText text, ConfigValues configValues) {
-        this.text = text;
-        this.configValues = configValues;
-    }
 
     /// Whether a problem is only that `delegate_ip` is a name. `ifconfig` resolves it; `ip` does not.
     static boolean isVipByName(ConfProblem problem) {

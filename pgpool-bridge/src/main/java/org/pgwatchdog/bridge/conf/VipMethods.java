@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.VipMethod;
 
 /// Parses `vip_method`. Pure.
@@ -34,12 +35,9 @@ final class VipMethods {
     }
 
     private static Optional<VipMethod> named(String word) {
-        for (VipMethod method : VipMethod.values()) {
-            if (name(method).equals(word.toLowerCase(Locale.ROOT))) {
-                return Optional.of(method);
-            }
-        }
-        return Optional.empty();
+        return Stream.of(VipMethod.values())
+                .filter(method -> name(method).equals(word.toLowerCase(Locale.ROOT)))
+                .findFirst();
     }
 
     private static String name(VipMethod method) {

@@ -10,7 +10,7 @@ import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.WatchdogConfig.Lease;
 
 /// Defines and reads the parameters of the virtual IP, and checks that each method has those it needs.
-final class VipSection {
+record VipSection(ConfigValues configValues) {
     private static final String MORE = "vip_more_addresses";
 
     /// The parameters of Pgpool-II.
@@ -59,12 +59,6 @@ final class VipSection {
                             .appliedByReload(),
                     Parameter.limitedTime("vip_check_interval", Duration.ofMillis(100), "5s")
                             .appliedByReload());
-
-    private final ConfigValues configValues;
-
-    VipSection(ConfigValues configValues) {
-        this.configValues = configValues;
-    }
 
     Vip vip() {
         List<VipMethod> methods = VipMethods.of(configValues);

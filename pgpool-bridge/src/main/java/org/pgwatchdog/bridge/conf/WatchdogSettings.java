@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.wire.auth.AuthMethod;
@@ -64,7 +63,7 @@ public record WatchdogSettings(
 
     /// The checked values, for a record that reads its own parameters.
     ConfigValues values() {
-        return new ConfigValues(effective, Set.of(), new ConfProblems(), new ConfProblems());
+        return new ConfigValues(effective);
     }
 
     /// The generations of the watchdog protocol.

@@ -63,6 +63,15 @@ final class WrittenValues {
         return this;
     }
 
+    /// Typed access to the valid values, which reports to the same lists.
+    ConfigValues values(int nodeId) {
+        return new ConfigValues(
+                new EffectiveValues(accepted, conf.directory(), nodeId),
+                rejected,
+                problems,
+                warnings);
+    }
+
     /// Warns of a value that another file overrides, if pgpool has no use for it: whoever wrote it believes that it has
     /// an effect.
     private void warnOfOverriding(ConfEntry before, ConfEntry winner) {
@@ -70,11 +79,10 @@ final class WrittenValues {
                 && !before.value().equals(winner.value())
                 && !before.source().file().equals(winner.source().file())
                 && OwnParameters.isForNobodyElse(before.key())) {
-            warnings.add(
-                    about(
-                            before,
-                            "has no effect, because " + winner.source() + " overrides it",
-                            "one of the two lines"));
+            warn(
+                    before,
+                    "has no effect, because " + winner.source() + " overrides it",
+                    "one of the two lines");
         }
     }
 
@@ -99,29 +107,29 @@ final class WrittenValues {
         if (!hasFittingIndex(entry, parameter.get())) {
             return;
         }
-        ConfEntry resolved = entry;
+        String value = entry.value();
         if (parameter.get().secret() && isFile(entry)) {
             Optional<String> secret = secret(entry);
             if (secret.isEmpty()) {
                 rejected.add(entry.key());
                 return;
             }
-            resolved = new ConfEntry(entry.key(), secret.get(), entry.source());
+            value = secret.get();
         }
         if (LegacyParameters.isOldest(entry)) {
-            problems.add(
-                    about(entry, LegacyParameters.OLDEST_WRONG, LegacyParameters.OLDEST_VALID));
-            resolved = new ConfEntry(entry.key(), "3", entry.source());
+            refuse(entry, LegacyParameters.OLDEST_WRONG, LegacyParameters.OLDEST_VALID);
+            value = "3";
         }
         if (looksUp && entry.key().equals("delegate_ip") && Validators.isName(entry.value())) {
-            resolved = new ConfEntry(entry.key(), addressOf(entry), entry.source());
+            value = addressOf(entry);
         }
-        Optional<String> canonical = parameter.get().kind().canonical(resolved.value());
+        Optional<String> canonical = parameter.get().kind().canonical(value);
         if (canonical.isPresent()) {
             warnOfNatives(entry);
             accepted.put(entry.key(), new ConfEntry(entry.key(), canonical.get(), entry.source()));
         } else {
-            reject(entry, "is not valid", parameter.get().kind().valid());
+            rejected.add(entry.key());
+            refuse(entry, "is not valid", parameter.get().kind().valid());
         }
     }
 
@@ -136,7 +144,7 @@ final class WrittenValues {
                             .findFirst()
                             .orElse(found.getFirst())
                             .getHostAddress();
-            warnings.add(about(entry, "is a name; its address now is " + address, address));
+            warn(entry, "is a name; its address now is " + address, address);
             return address;
         } catch (UnknownHostException unknown) {
             return entry.value();
@@ -145,40 +153,37 @@ final class WrittenValues {
 
     /// Warns of settings that work here, but not with a pgpool that reads the same file.
     private void warnOfNatives(ConfEntry entry) {
+        boolean isPools = entry.source().file().equals(conf.files().getFirst());
         if (NativeParameters.WITHOUT_UNIT.contains(entry.key())
                 && entry.value().matches(".*[a-z]\\s*")
-                && entry.source().file().equals(conf.files().getFirst())) {
-            warnings.add(
-                    about(
-                            entry,
-                            "has a unit, with which pgpool 4.2 and later does not start if it reads this"
-                                    + " file, too",
-                            "a plain number, or " + entry.key() + "0, … with units"));
+                && isPools) {
+            warn(
+                    entry,
+                    "has a unit, with which pgpool 4.2 and later does not start if it reads this"
+                            + " file, too",
+                    "a plain number, or " + entry.key() + "0, … with units");
         }
         if (NativeParameters.WHOLE_SECONDS.contains(entry.key())
-                && entry.source().file().equals(conf.files().getFirst())
+                && isPools
                 && ValueText.time(entry.value(), "s")
                         .filter(time -> time.toMillis() <= 500)
                         .isPresent()) {
-            warnings.add(
-                    about(
-                            entry,
-                            "is rounded to 0 seconds by pgpool, which then does not start if it reads"
-                                    + " this file, too",
-                            "1s or more, or the line in the file given last"));
+            warn(
+                    entry,
+                    "is rounded to 0 seconds by pgpool, which then does not start if it reads"
+                            + " this file, too",
+                    "1s or more, or the line in the file given last");
         }
         if (!legacy
                 && entry.key().startsWith("backend_flag")
                 && entry.value().contains(BackendFlag.OLD_PRIMARY)) {
-            warnings.add(
-                    about(
-                            entry,
-                            "has a flag of Pgpool-II 3.7 to 4.1; with it, later releases of pgpool do not start",
-                            "ALWAYS_PRIMARY"));
+            warn(
+                    entry,
+                    "has a flag of Pgpool-II 3.7 to 4.1; with it, later releases of pgpool do not start",
+                    "ALWAYS_PRIMARY");
         }
         if (entry.value().matches(".*\\$_IP_(?!\\$).*")) {
-            warnings.add(
-                    about(entry, "has '$_IP_' without its last '$': it stays as it is", "$_IP_$"));
+            warn(entry, "has '$_IP_' without its last '$': it stays as it is", "$_IP_$");
         }
     }
 
@@ -188,17 +193,14 @@ final class WrittenValues {
             return true;
         }
         String index = entry.key().substring(stem);
-        boolean fits =
-                index.matches("0|[1-9][0-9]{0,2}")
-                        && Integer.parseInt(index) < ConfLimits.HEARTBEAT_LINKS_MAX;
         boolean isLink =
                 parameter.name().startsWith(NodeKey.HEARTBEAT_HOST.other())
                         || (legacy && parameter.name().equals("heartbeat_device"));
         int max = isLink ? ConfLimits.HEARTBEAT_LINKS_MAX : ConfLimits.NODES_MAX;
-        if (fits && Integer.parseInt(index) < max) {
+        if (index.matches("0|[1-9][0-9]{0,2}") && Integer.parseInt(index) < max) {
             return true;
         }
-        problems.add(about(entry, "has an index out of range", "indexes 0 to " + (max - 1)));
+        refuse(entry, "has an index out of range", "indexes 0 to " + (max - 1));
         return false;
     }
 
@@ -210,27 +212,18 @@ final class WrittenValues {
             Path file = conf.directory().resolve(name);
             String text = SecretFile.read(file);
             if (SecretFile.isOpenToAll(file)) {
-                warnings.add(
-                        about(
-                                entry,
-                                "the file " + file + " can be read by everybody",
-                                "mode 0600"));
+                warn(entry, "the file " + file + " can be read by everybody", "mode 0600");
             }
             if (!text.isEmpty()) {
                 return Optional.of(text);
             }
-            problems.add(about(entry, "the file " + file + " is empty", valid));
+            refuse(entry, "the file " + file + " is empty", valid);
         } catch (IOException unusable) {
-            problems.add(about(entry, "the file " + name + " " + unusable.getMessage(), valid));
+            refuse(entry, "the file " + name + " " + unusable.getMessage(), valid);
         } catch (InvalidPathException impossible) {
-            problems.add(about(entry, "names no possible file", valid));
+            refuse(entry, "names no possible file", valid);
         }
         return Optional.empty();
-    }
-
-    private void reject(ConfEntry entry, String wrong, String valid) {
-        rejected.add(entry.key());
-        problems.add(about(entry, wrong, valid));
     }
 
     /// Reports an unknown name. A misspelled parameter of pgwatchdog is an error. pgpool ignores the others, so they
@@ -242,17 +235,15 @@ final class WrittenValues {
         }
         String modern = LegacyParameters.ALIASES.get(key);
         if (modern != null) {
-            warnings.add(
-                    about(
-                            entry,
-                            "is a name of Pgpool-II 3.2 to 4.1, which is not read",
-                            modern + "; 'pgwatchdog convert-config FILE' renames it"));
+            warn(
+                    entry,
+                    "is a name of Pgpool-II 3.2 to 4.1, which is not read",
+                    modern + "; 'pgwatchdog convert-config FILE' renames it");
         } else if (key.startsWith("include")) {
-            warnings.add(
-                    about(
-                            entry,
-                            "is a PostgreSQL setting; neither pgpool nor pgwatchdog reads the files it names",
-                            "include 'FILE', once for each file"));
+            warn(
+                    entry,
+                    "is a PostgreSQL setting; neither pgpool nor pgwatchdog reads the files it names",
+                    "include 'FILE', once for each file");
         } else if (Parameters.names().contains(key)) {
             boolean isNode = NodeKey.isToday(key);
             (isNode ? problems : warnings)
@@ -263,19 +254,12 @@ final class WrittenValues {
                                     key + "0, " + key + "1, …"));
         } else {
             Optional<String> nearest = nearest(key);
+            String valid = nearest.orElse("see conf/pgpool.conf.sample");
             if (OwnParameters.isMeant(key)) {
-                problems.add(
-                        about(
-                                entry,
-                                "is not a parameter",
-                                nearest.orElse("see conf/pgpool.conf.sample")));
+                refuse(entry, "is not a parameter", valid);
             } else if (isWatchdogs(key)
                     || nearest.filter(name -> NearestName.distance(key, name) <= 2).isPresent()) {
-                warnings.add(
-                        about(
-                                entry,
-                                "is not a parameter, and is ignored",
-                                nearest.orElse("see conf/pgpool.conf.sample")));
+                warn(entry, "is not a parameter, and is ignored", valid);
             }
         }
     }
@@ -312,6 +296,14 @@ final class WrittenValues {
 
     private static boolean isFile(ConfEntry entry) {
         return entry.value().startsWith(SecretFile.PREFIX);
+    }
+
+    private void warn(ConfEntry entry, String wrong, String valid) {
+        warnings.add(about(entry, wrong, valid));
+    }
+
+    private void refuse(ConfEntry entry, String wrong, String valid) {
+        problems.add(about(entry, wrong, valid));
     }
 
     private static ConfProblem about(ConfEntry entry, String wrong, String valid) {

@@ -119,7 +119,7 @@ class SampleFileTest {
             ConfLine.Setting setting = ConfLine.parse(line).orElseThrow();
             return new ConfEntry(setting.key(), setting.value(), new ConfSource(SAMPLE, number));
         } catch (ConfLine.SyntaxError error) {
-            throw new AssertionError(number + ": " + error.wrong(), error);
+            throw new AssertionError(number + ": " + error.getMessage(), error);
         }
     }
 }

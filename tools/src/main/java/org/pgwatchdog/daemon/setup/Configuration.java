@@ -45,7 +45,6 @@ record Configuration(
         Path present = presentOwn(poolFile, ownFile);
         Optional<PgpoolConf> own =
                 Files.exists(present) ? Optional.of(readable(present)) : Optional.empty();
-
         Optional<OldRelease> release =
                 Optional.of(original).filter(OldRelease::needsConversion).map(OldRelease::of);
         boolean isNode = original.find(NodeKey.HOST.old(1)).isPresent();
