@@ -34,8 +34,7 @@ final class AttachChecks {
     void ask(int backend, Consumer<Verdict> then) {
         int primary = state.backends().primary();
         boolean contested =
-                state.settings().streaming()
-                        && state.settings().alwaysPrimary() < 0
+                state.settings().primaryMayMove()
                         && primary != backend
                         && state.backends().isUp(primary);
         if (contested) {
@@ -68,11 +67,8 @@ final class AttachChecks {
     }
 
     private void askStandbys(Question question) {
-        int primary = state.backends().primary();
         List<Integer> standbys =
-                state.backends().up().stream()
-                        .filter(id -> id != primary && id != question.backend())
-                        .toList();
+                state.backends().upBesides(state.backends().primary(), question.backend());
         if (standbys.isEmpty()) {
             question.then().accept(Verdict.SECOND_PRIMARY);
         } else {

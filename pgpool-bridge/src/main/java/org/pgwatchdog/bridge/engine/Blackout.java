@@ -28,8 +28,8 @@ final class Blackout {
 
     /// The attached backends besides this one.
     List<Integer> othersThan(int backend) {
-        return state.backends().up().stream()
-                .filter(id -> id != backend && state.backends().wantsAttached(id))
+        return state.backends().upBesides(backend).stream()
+                .filter(state.backends()::wantsAttached)
                 .toList();
     }
 
@@ -41,7 +41,7 @@ final class Blackout {
     }
 
     private boolean isAlone(int backend) {
-        return state.backends().up().stream().noneMatch(id -> id != backend);
+        return state.backends().upBesides(backend).isEmpty();
     }
 
     /// Whether the vote on this backend is still postponed.

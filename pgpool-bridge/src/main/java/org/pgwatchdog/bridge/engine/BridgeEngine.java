@@ -277,8 +277,7 @@ public final class BridgeEngine {
             }
         }
         if (!states.equals(known.get().states())) {
-            state.backends().take(new BackendStatuses(states, known.get().primaryNodeId()));
-            state.report();
+            state.publish(new BackendStatuses(states, known.get().primaryNodeId()));
         }
     }
 

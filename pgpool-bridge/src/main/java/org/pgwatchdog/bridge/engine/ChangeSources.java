@@ -342,10 +342,9 @@ final class ChangeSources {
     }
 
     private static FailoverRequest requestOf(PoolNotice notice) {
-        boolean attach = notice.kind() == HookCall.Kind.FAILBACK;
-        int flags = attach || notice.byOperator() ? ORDERED : 0;
-        FailoverKind kind = attach ? FailoverKind.FAILBACK : FailoverKind.DEGENERATE;
-        return new FailoverRequest(kind, flags, List.of(notice.node()));
+        return notice.kind() == HookCall.Kind.FAILBACK
+                ? attachment(notice.node())
+                : detachment(notice.node(), notice.byOperator() ? ORDERED : 0);
     }
 
     /// Handles an operator's request.

@@ -54,16 +54,21 @@ final class ClusterBackends {
 
     /// The main node: the first backend that is up (native `get_next_main_node`), -1 if none is.
     int main() {
-        for (int id = 0; id < size(); id++) {
-            if (isUp(id)) {
-                return id;
-            }
-        }
-        return -1;
+        return statuses == null ? -1 : mainOf(statuses);
+    }
+
+    static int mainOf(BackendStatuses some) {
+        List<Integer> attached = attached(some);
+        return attached.isEmpty() ? -1 : attached.getFirst();
     }
 
     List<Integer> up() {
         return statuses == null ? List.of() : attached(statuses);
+    }
+
+    /// The backends that are up, but for these.
+    List<Integer> upBesides(Integer... ids) {
+        return up().stream().filter(id -> !List.of(ids).contains(id)).toList();
     }
 
     /// The backends that are detached.

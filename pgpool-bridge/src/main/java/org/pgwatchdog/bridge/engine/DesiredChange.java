@@ -159,14 +159,6 @@ final class DesiredChange {
         return token;
     }
 
-    boolean isAwaiting(long answer) {
-        return token == answer
-                && (step == Step.ASKED
-                        || step == Step.PROBING
-                        || step == Step.PROBING_AGAIN
-                        || step == Step.COMPARING);
-    }
-
     /// Whether it is not known yet what the pool's change means: a probe runs, or the pool has yet to explain itself.
     boolean isUnclear() {
         return step == Step.PROBING || step == Step.HELD;
@@ -185,29 +177,21 @@ final class DesiredChange {
         return callers;
     }
 
-    void probing(Step kind, long question, MonotonicTime until) {
-        step = kind;
+    /// Waits for the answer to a probe or a request.
+    void asking(Step kind, long question, MonotonicTime until) {
+        waiting(kind, until);
         token = question;
-        due = until;
     }
 
     /// @param asked how many other backends are asked
     void comparing(long question, int asked, MonotonicTime until) {
-        step = Step.COMPARING;
-        token = question;
+        asking(Step.COMPARING, question, until);
         others = asked;
-        due = until;
     }
 
     /// Counts a backend that does not answer either; true if it was the last one asked.
     boolean otherIsSilent() {
         return --others == 0;
-    }
-
-    void asked(long ticket, MonotonicTime until) {
-        step = Step.ASKED;
-        token = ticket;
-        due = until;
     }
 
     void waiting(Step fresh, MonotonicTime until) {

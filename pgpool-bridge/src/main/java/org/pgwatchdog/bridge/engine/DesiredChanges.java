@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.FailoverResult;
@@ -73,7 +74,7 @@ final class DesiredChanges {
                 new DesiredChange(request, reason, DesiredChange.Origin.POOL, state.now());
         desired.ifAlive(ifAlive);
         long token = state.freshToken();
-        desired.probing(
+        desired.asking(
                 DesiredChange.Step.PROBING, token, state.now().plus(EngineLimits.PROBE_PATIENCE));
         desiredChanges.add(desired);
         state.act(new BridgeAction.Probe(token, backend));
@@ -104,6 +105,16 @@ final class DesiredChanges {
         return desiredChanges.stream()
                 .filter(desired -> desired.aim() == aim && desired.backend() == backend)
                 .findFirst();
+    }
+
+    /// The change that waits in this step for the answer with this token.
+    private @Nullable DesiredChange awaiting(DesiredChange.Step step, long token) {
+        for (DesiredChange desired : desiredChanges) {
+            if (desired.step() == step && desired.token() == token) {
+                return desired;
+            }
+        }
+        return null;
     }
 
     void withdraw(DesiredChange.Aim aim, int backend, Predicate<DesiredChange> which) {
@@ -150,7 +161,7 @@ final class DesiredChanges {
     private void probeAgain(DesiredChange desired) {
         long token = state.freshToken();
         desired.evidence(state.now());
-        desired.probing(
+        desired.asking(
                 DesiredChange.Step.PROBING_AGAIN,
                 token,
                 state.now().plus(EngineLimits.PROBE_AGAIN_PATIENCE));
@@ -159,21 +170,20 @@ final class DesiredChanges {
 
     /// The backend if it answers again, so that nobody has to give it up; empty otherwise.
     OptionalInt probedAgain(long token, boolean alive) {
-        for (DesiredChange desired : List.copyOf(desiredChanges)) {
-            if (desired.step() == DesiredChange.Step.PROBING_AGAIN && desired.isAwaiting(token)) {
-                if (!alive) {
-                    ask(desired);
-                    return OptionalInt.empty();
-                }
-                state.tell(
-                        NoticeLevel.INFO,
-                        "backend "
-                                + desired.backend()
-                                + " answers again, so this node does not ask to give it up");
-                return OptionalInt.of(desired.backend());
-            }
+        DesiredChange desired = awaiting(DesiredChange.Step.PROBING_AGAIN, token);
+        if (desired == null) {
+            return OptionalInt.empty();
         }
-        return OptionalInt.empty();
+        if (!alive) {
+            ask(desired);
+            return OptionalInt.empty();
+        }
+        state.tell(
+                NoticeLevel.INFO,
+                "backend "
+                        + desired.backend()
+                        + " answers again, so this node does not ask to give it up");
+        return OptionalInt.of(desired.backend());
     }
 
     /// Asks for an attachment unless the backend is a second primary. A pool that has a backend attached again without an
@@ -199,7 +209,8 @@ final class DesiredChanges {
                     desired,
                     "it is a primary, and backend "
                             + state.backends().primary()
-                            + " is the cluster's. Make it a standby (pcp_recovery_node, pg_rewind), then attach it");
+                            + " is the cluster's. "
+                            + SecondPrimary.REMEDY);
         } else if (late) {
             notAttached(
                     desired,
@@ -236,14 +247,14 @@ final class DesiredChanges {
     }
 
     void otherProbed(long token, boolean alive) {
-        for (DesiredChange desired : List.copyOf(desiredChanges)) {
-            if (desired.step() == DesiredChange.Step.COMPARING && desired.isAwaiting(token)) {
-                if (alive) {
-                    askCluster(desired);
-                } else if (desired.otherIsSilent()) {
-                    nobodyAnswers(desired);
-                }
-            }
+        DesiredChange desired = awaiting(DesiredChange.Step.COMPARING, token);
+        if (desired == null) {
+            return;
+        }
+        if (alive) {
+            askCluster(desired);
+        } else if (desired.otherIsSilent()) {
+            nobodyAnswers(desired);
         }
     }
 
@@ -265,28 +276,27 @@ final class DesiredChanges {
             return;
         }
         long ticket = state.freshToken();
-        desired.asked(ticket, state.now().plus(EngineLimits.ANSWER_PATIENCE));
+        desired.asking(
+                DesiredChange.Step.ASKED, ticket, state.now().plus(EngineLimits.ANSWER_PATIENCE));
         state.act(new BridgeAction.Want(ticket, desired.request(), desired.reason()));
     }
 
     void probed(long token, boolean alive, String detail) {
-        for (DesiredChange desired : List.copyOf(desiredChanges)) {
-            if (desired.step() == DesiredChange.Step.PROBING && desired.isAwaiting(token)) {
-                boolean hookMayCome =
-                        alive
-                                && desired.callers().isEmpty()
-                                && !desired.concernsAll()
-                                && desired.ifAlive().isPresent()
-                                && desired.backend() == state.backends().primary();
-                boolean poolMayExplain =
-                        alive && !desired.isExplained() && state.settings().canApply();
-                if (hookMayCome || poolMayExplain) {
-                    desired.waiting(
-                            DesiredChange.Step.HELD, state.now().plus(EngineLimits.HOOK_PATIENCE));
-                } else {
-                    decide(desired, alive, detail);
-                }
-            }
+        DesiredChange desired = awaiting(DesiredChange.Step.PROBING, token);
+        if (desired == null) {
+            return;
+        }
+        boolean hookMayCome =
+                alive
+                        && desired.callers().isEmpty()
+                        && !desired.concernsAll()
+                        && desired.ifAlive().isPresent()
+                        && desired.backend() == state.backends().primary();
+        boolean poolMayExplain = alive && !desired.isExplained() && state.settings().canApply();
+        if (hookMayCome || poolMayExplain) {
+            desired.waiting(DesiredChange.Step.HELD, state.now().plus(EngineLimits.HOOK_PATIENCE));
+        } else {
+            decide(desired, alive, detail);
         }
     }
 
@@ -353,14 +363,10 @@ final class DesiredChanges {
     }
 
     void answered(long ticket, FailoverResult result) {
-        for (DesiredChange desired : List.copyOf(desiredChanges)) {
-            if (desired.step() == DesiredChange.Step.ASKED && desired.isAwaiting(ticket)) {
-                answered(desired, result);
-            }
+        DesiredChange desired = awaiting(DesiredChange.Step.ASKED, ticket);
+        if (desired == null) {
+            return;
         }
-    }
-
-    private void answered(DesiredChange desired, FailoverResult result) {
         switch (result) {
             case WILL_BE_DONE, PROCEED ->
                     desired.waiting(
@@ -410,8 +416,8 @@ final class DesiredChanges {
         }
         if (result == FailoverResult.TRANSITION && state.leads()) {
             // A leader that has lost its majority: this node may be the one that is cut off. The
-            // sooner
-            // its pool has searched for another primary, the sooner it takes the old one back.
+            // sooner its pool has searched for another primary, the sooner it takes the old one
+            // back.
             callers.limitWait(desired.callers(), EngineLimits.VOTE_VISIT);
         }
         desired.waiting(
@@ -479,16 +485,12 @@ final class DesiredChanges {
             if (!state.now().hasReached(desired.due())) {
                 continue;
             }
-            if (desired.step() == DesiredChange.Step.PROBING) {
-                probed(desired.token(), false, "the probe brought no result");
-            } else if (desired.step() == DesiredChange.Step.PROBING_AGAIN) {
-                probedAgain(desired.token(), false);
-            } else if (desired.step() == DesiredChange.Step.HELD) {
-                decide(desired, true, "");
-            } else if (desired.step() == DesiredChange.Step.COMPARING) {
-                nobodyAnswers(desired);
-            } else {
-                ask(desired);
+            switch (desired.step()) {
+                case PROBING -> probed(desired.token(), false, "the probe brought no result");
+                case PROBING_AGAIN -> probedAgain(desired.token(), false);
+                case HELD -> decide(desired, true, "");
+                case COMPARING -> nobodyAnswers(desired);
+                case VERIFYING, DUE, ASKED, VOTING, DECIDED -> ask(desired);
             }
         }
     }

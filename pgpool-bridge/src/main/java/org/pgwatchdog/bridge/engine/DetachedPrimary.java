@@ -28,8 +28,7 @@ final class DetachedPrimary {
     void tick() {
         boolean possible =
                 state.leads()
-                        && state.settings().streaming()
-                        && state.settings().alwaysPrimary() < 0
+                        && state.settings().primaryMayMove()
                         && (isSearching() || watch.hasLostPrimary());
         if (!possible) {
             token = -1;

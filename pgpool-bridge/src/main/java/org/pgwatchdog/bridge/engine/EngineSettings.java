@@ -68,6 +68,11 @@ public record EngineSettings(
         return isUsed(id) && backends.get(id).failoverAllowed();
     }
 
+    /// Whether standbys stream from a primary, and no flag says which backend that is.
+    boolean primaryMayMove() {
+        return streaming && alwaysPrimary() < 0;
+    }
+
     /// The backend flagged `ALWAYS_PRIMARY`, -1 if none is.
     int alwaysPrimary() {
         for (int id = 0; id < backends.size(); id++) {

@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.message.FailoverRequest;
+import org.pgwatchdog.core.model.BackendState;
+import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.PoolRole;
 
@@ -183,6 +185,17 @@ final class EngineState {
     void report() {
         backends.statuses()
                 .ifPresent(known -> act(new BridgeAction.Report(known, backends.quarantined())));
+    }
+
+    /// Changes the cluster's backend status, and reports it. Only on the leader.
+    void publish(BackendStatuses statuses) {
+        backends.take(statuses);
+        report();
+    }
+
+    /// The same with some backends in another state, and with this primary.
+    void publish(List<Integer> ids, BackendState state, int primary) {
+        publish(backends.with(ids, state, primary));
     }
 
     List<BridgeAction> take() {

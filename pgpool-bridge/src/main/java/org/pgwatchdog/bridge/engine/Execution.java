@@ -96,14 +96,14 @@ final class Execution {
 
     private void next() {
         while (task == null && !queue.isEmpty()) {
-            Order order = queue.remove();
-            begin(order.operation(), order.resume(), order.quiet());
+            begin(queue.remove());
         }
     }
 
-    private void begin(FailoverOperation operation, Optional<Duration> resume, boolean quiet) {
+    private void begin(Order order) {
+        FailoverOperation operation = order.operation();
         FailoverTask fresh = new FailoverTask(operation, state.backends());
-        fresh.quiet = quiet;
+        fresh.quiet = order.quiet();
         searchedInVain &= fresh.oldPrimary < 0;
         Optional<String> refusal = fresh.refusal(state);
         if (refusal.isPresent()) {
@@ -113,7 +113,7 @@ final class Execution {
         task = fresh;
         state.act(new BridgeAction.Started(operation.id()));
         switch (operation.request().kind()) {
-            case DEGENERATE -> degenerate(fresh, patience(fresh, resume));
+            case DEGENERATE -> degenerate(fresh, patience(fresh, order.resume()));
             case FAILBACK -> checkFirst(fresh);
             case PROMOTE -> promote(fresh);
         }
@@ -132,7 +132,7 @@ final class Execution {
                     .forEach(fresh.down::add);
         }
         fresh.result = state.backends().with(fresh.down, BackendState.DOWN, fresh.oldPrimary);
-        fresh.newMain = switchover ? fresh.target() : mainOf(fresh.result);
+        fresh.newMain = switchover ? fresh.target() : ClusterBackends.mainOf(fresh.result);
         boolean traceable =
                 state.settings().primaryReplica() && state.settings().alwaysPrimary() < 0;
         if (resume.isPresent() && traceable && fresh.losesPrimary()) {
@@ -170,7 +170,8 @@ final class Execution {
                         + current.target()
                         + " is not attached: it is a primary, as backend "
                         + current.oldPrimary
-                        + " is. Make it a standby (pcp_recovery_node, pg_rewind), then attach it";
+                        + " is. "
+                        + SecondPrimary.REMEDY;
         state.tell(NoticeLevel.ERROR, why);
         task = null;
         state.act(new BridgeAction.Ended(current.operation.id(), Optional.empty(), why));
@@ -181,7 +182,7 @@ final class Execution {
         fresh.result =
                 state.backends()
                         .with(List.of(fresh.target()), BackendState.WAITING, fresh.oldPrimary);
-        fresh.newMain = mainOf(fresh.result);
+        fresh.newMain = ClusterBackends.mainOf(fresh.result);
         commands.begin(fresh, List.of(fresh.target()));
     }
 
@@ -192,8 +193,7 @@ final class Execution {
         fresh.newMain = fresh.target();
         fresh.result = state.backends().with(List.of(), BackendState.DOWN, fresh.target());
         boolean doubtful =
-                state.settings().streaming()
-                        && state.settings().alwaysPrimary() < 0
+                state.settings().primaryMayMove()
                         && state.settings().hooks().promotes()
                         && fresh.primaryWasUp()
                         && !fresh.quiet;
@@ -216,11 +216,6 @@ final class Execution {
                 "backend " + current.target() + " was a standby still, so this was a switchover");
         task = switchover;
         degenerate(switchover, Optional.empty());
-    }
-
-    private static int mainOf(BackendStatuses statuses) {
-        List<Integer> attached = ClusterBackends.attached(statuses);
-        return attached.isEmpty() ? -1 : attached.getFirst();
     }
 
     private void commandDone(FailoverTask current) {
@@ -281,12 +276,10 @@ final class Execution {
 
     void surveyed(long token, List<BackendRole> roles) {
         FailoverTask current = task;
-        boolean ours =
-                current != null
-                        && current.step != FailoverTask.Step.COMMAND
-                        && current.step != FailoverTask.Step.CHECKING
-                        && current.token == token;
-        if (current == null || !ours) {
+        if (current == null
+                || current.step == FailoverTask.Step.COMMAND
+                || current.step == FailoverTask.Step.CHECKING
+                || current.token != token) {
             return;
         }
         if (current.step == FailoverTask.Step.VERIFYING) {

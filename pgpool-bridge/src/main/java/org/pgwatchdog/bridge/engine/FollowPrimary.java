@@ -261,8 +261,7 @@ final class FollowPrimary {
                         + ids.stream().map(id -> "backend " + id).collect(Collectors.joining(", "))
                         + " again, which has not followed it yet and can take over");
         lent.addAll(ids);
-        state.backends().take(state.backends().with(ids, BackendState.WAITING, primary));
-        state.report();
+        state.publish(ids, BackendState.WAITING, primary);
     }
 
     /// The new primary is back: the standbys have to follow it first.
@@ -273,8 +272,7 @@ final class FollowPrimary {
         }
         List<Integer> ids = lent.stream().filter(state.backends()::isUp).toList();
         lent.clear();
-        state.backends().take(state.backends().with(ids, BackendState.DOWN, primary));
-        state.report();
+        state.publish(ids, BackendState.DOWN, primary);
     }
 
     /// False if the backend is attached again, or the primary has changed once more.

@@ -72,21 +72,17 @@ final class PoolReconciler {
 
     /// Whether the pool still has this backend attached, as far as is known, and will be told to detach it.
     boolean lagsBehind(int backend) {
-        PoolView view = last;
-        return state.settings().canApply()
-                && reachable
-                && view != null
-                && view.isAttached(backend)
-                && state.backends().isDown(backend);
+        return serves(backend) && state.backends().isDown(backend);
     }
 
     /// Whether clients of the pool may still write to a primary that is being replaced.
     boolean servesReplaced() {
-        PoolView view = last;
-        return state.settings().canApply()
-                && reachable
-                && view != null
-                && view.isAttached(state.replaced());
+        return serves(state.replaced());
+    }
+
+    /// Whether the pool has this backend attached, and can be told to detach it.
+    private boolean serves(int backend) {
+        return state.settings().canApply() && reachable && last != null && last.isAttached(backend);
     }
 
     void seen(PoolView told) {
@@ -118,8 +114,7 @@ final class PoolReconciler {
     /// Forgets what was under way before the pool restarted, and withdraws changes that the pool made and no longer
     /// has.
     private void restarted(PoolView view) {
-        change = null;
-        due = MonotonicTime.NEVER;
+        endChange();
         own.clear();
         stuck.restarted();
         resting.clear();
@@ -221,9 +216,13 @@ final class PoolReconciler {
         PoolChange current = change;
         if (current != null && accepted && OwnChanges.shows(current, view)) {
             complaints.remove(inWords(current));
-            change = null;
-            due = MonotonicTime.NEVER;
+            endChange();
         }
+    }
+
+    private void endChange() {
+        change = null;
+        due = MonotonicTime.NEVER;
     }
 
     void answered(PoolChange about, boolean taken, String detail) {
@@ -249,8 +248,7 @@ final class PoolReconciler {
             state.tell(NoticeLevel.WARN, complaint);
         }
         resting.put(inWords(about), state.now().plus(retry));
-        change = null;
-        due = MonotonicTime.NEVER;
+        endChange();
     }
 
     /// Backends that the pool detached while no pgwatchdog ran beside it have missed writes, whatever the cluster knows.
@@ -444,16 +442,19 @@ final class PoolReconciler {
                 && !desiredChanges.concern(id);
     }
 
+    /// Whether the pool has the cluster's primary attached, but does not take it for the primary.
+    private boolean overlooks(PoolView view, int primary) {
+        return state.settings().streaming()
+                && view.isAttached(primary)
+                && view.primary() != primary
+                && state.backends().wantsAttached(primary)
+                && isDecided(primary);
+    }
+
     /// Whether to promote the primary in the pool's status. That detaches all other backends, so it is right only if
     /// the cluster has them detached, or if detaching the old primary would leave sessions alive ([StuckPool]).
     private boolean mustPromote(PoolView view, int primary) {
-        boolean possible =
-                primary >= 0
-                        && state.settings().streaming()
-                        && view.isAttached(primary)
-                        && view.primary() != primary
-                        && state.backends().wantsAttached(primary)
-                        && isDecided(primary);
+        boolean possible = overlooks(view, primary);
         if (view.hasStandbyFirst()
                 && view.isAttached(view.primary())
                 && state.backends().isDown(view.primary())) {
@@ -470,15 +471,7 @@ final class PoolReconciler {
     /// it learns of the new one in no other way. The other backends are attached again after that.
     private Optional<PoolChange> lastResort(PoolView view) {
         int primary = state.backends().primary();
-        boolean wrong =
-                primary >= 0
-                        && state.settings().streaming()
-                        && view.primary() != primary
-                        && view.isAttached(primary)
-                        && state.backends().wantsAttached(primary)
-                        && resting.isEmpty()
-                        && isDecided(primary);
-        if (!wrong) {
+        if (!overlooks(view, primary) || !resting.isEmpty()) {
             promoteAt = MonotonicTime.NEVER;
             return Optional.empty();
         }

@@ -164,8 +164,7 @@ final class PrimaryWatch {
     /// mistake. Its standbys tell which. Without any, the health check decides about the silent one, or the next survey if its
     /// host is silent, too.
     private void findFollowed(int known, int other) {
-        List<Integer> standbys =
-                state.backends().up().stream().filter(id -> id != known && id != other).toList();
+        List<Integer> standbys = state.backends().upBesides(known, other);
         if (!standbys.isEmpty()) {
             followedToken = state.freshToken();
             state.act(new BridgeAction.FindFollowed(followedToken, standbys, List.of(other)));
@@ -239,9 +238,7 @@ final class PrimaryWatch {
                         + " attached again");
         demoted = false;
         lostBefore = false;
-        state.backends()
-                .take(state.backends().with(List.of(primary), BackendState.WAITING, primary));
-        state.report();
+        state.publish(List.of(primary), BackendState.WAITING, primary);
     }
 
     /// The host of the old primary is gone. Its backend is detached at once: clients would wait for it, and when the host is
@@ -260,8 +257,7 @@ final class PrimaryWatch {
     private void found(int primary, String since, BackendStatuses statuses) {
         lostBefore = false;
         state.tell(NoticeLevel.INFO, "backend " + primary + " is the primary" + since);
-        state.backends().take(statuses);
-        state.report();
+        state.publish(statuses);
     }
 
     MonotonicTime deadline() {

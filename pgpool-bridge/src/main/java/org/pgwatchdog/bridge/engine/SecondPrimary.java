@@ -14,6 +14,9 @@ import org.pgwatchdog.core.model.BackendState;
 /// detached again; it mostly is an old primary that nobody has made a standby. Natives do neither, unless `detach_false_primary`
 /// is on.
 final class SecondPrimary {
+    /// What an operator has to do about a second primary.
+    static final String REMEDY = "Make it a standby (pcp_recovery_node, pg_rewind), then attach it";
+
     private final EngineState state;
     private @Nullable Finding finding;
     private long token = -1;
@@ -64,27 +67,21 @@ final class SecondPrimary {
         int primary = state.backends().primary();
         if (!isBesidePrimary(second)) {
             finding = null;
-            token = -1;
             return;
         }
         Following seen = Following.of(answers, second.backend());
         if (seen == Following.EARLIER_PRIMARY) {
             finding = null;
-            token = -1;
             detach(second.backend(), primary, "backend " + primary + " was promoted after it");
             return;
         }
-        List<Integer> standbys =
-                state.backends().up().stream()
-                        .filter(id -> id != primary && id != second.backend())
-                        .toList();
+        List<Integer> standbys = state.backends().upBesides(primary, second.backend());
         boolean successor =
                 seen == Following.LATER_PRIMARY
                         && state.mayHaveMissedFailover()
                         && state.settings().hooks().promotes();
         if (standbys.isEmpty() && successor) {
             finding = null;
-            token = -1;
             detach(primary, second.backend(), "it was replaced before all hosts went down");
         } else if (standbys.isEmpty()) {
             decide(second, Optional.empty());
@@ -99,8 +96,7 @@ final class SecondPrimary {
     private boolean isBesidePrimary(Finding second) {
         int primary = state.backends().primary();
         return state.leads()
-                && state.settings().streaming()
-                && state.settings().alwaysPrimary() < 0
+                && state.settings().primaryMayMove()
                 && state.backends().isUp(primary)
                 && state.backends().isUp(second.backend())
                 && second.backend() != primary;
@@ -116,7 +112,6 @@ final class SecondPrimary {
 
     private void decide(Finding second, Optional<Integer> followed) {
         finding = null;
-        token = -1;
         int primary = state.backends().primary();
         if (!isBesidePrimary(second)) {
             return;
@@ -146,8 +141,8 @@ final class SecondPrimary {
                         + wrong
                         + " is detached: it is a second primary, and "
                         + why
-                        + ". Make it a standby (pcp_recovery_node, pg_rewind), then attach it");
-        state.backends().take(state.backends().with(List.of(wrong), BackendState.DOWN, primary));
-        state.report();
+                        + ". "
+                        + REMEDY);
+        state.publish(List.of(wrong), BackendState.DOWN, primary);
     }
 }

@@ -77,8 +77,7 @@ final class StandbyWatch {
         }
         boolean possible =
                 state.leads()
-                        && state.settings().streaming()
-                        && state.settings().alwaysPrimary() < 0
+                        && state.settings().primaryMayMove()
                         && state.backends().wantsAttached(known)
                         && execution.isIdle()
                         && !follow.isRunning();
@@ -160,7 +159,7 @@ final class StandbyWatch {
                         + " follows the primary, backend "
                         + primary
                         + ", and is attached again");
-        write(id, BackendState.WAITING);
+        state.publish(List.of(id), BackendState.WAITING, lastPrimary);
     }
 
     private void mayTakeOver(int id) {
@@ -171,7 +170,7 @@ final class StandbyWatch {
                         + ", does not answer: backend "
                         + id
                         + ", which had stayed behind, is attached again and can take over");
-        write(id, BackendState.WAITING);
+        state.publish(List.of(id), BackendState.WAITING, lastPrimary);
     }
 
     private void stayedBehind(int id) {
@@ -184,13 +183,8 @@ final class StandbyWatch {
                         + " became the primary, and receives nothing from it. Make it follow"
                         + " (pcp_recovery_node, pg_rewind), and it is attached again; a"
                         + " follow_primary_command does both at each failover");
-        write(id, BackendState.DOWN);
+        state.publish(List.of(id), BackendState.DOWN, lastPrimary);
         strays.add(id);
-    }
-
-    private void write(int id, BackendState status) {
-        state.backends().take(state.backends().with(List.of(id), status, lastPrimary));
-        state.report();
     }
 
     MonotonicTime deadline() {

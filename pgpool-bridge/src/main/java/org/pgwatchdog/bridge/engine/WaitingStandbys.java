@@ -105,8 +105,7 @@ final class WaitingStandbys {
                         + " follows the new primary, backend "
                         + primary
                         + ", and is attached again");
-        state.backends().take(state.backends().with(List.of(id), BackendState.WAITING, primary));
-        state.report();
+        state.publish(List.of(id), BackendState.WAITING, primary);
     }
 
     MonotonicTime deadline() {

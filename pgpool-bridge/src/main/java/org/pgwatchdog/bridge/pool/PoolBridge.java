@@ -169,18 +169,12 @@ public final class PoolBridge implements AutoCloseable {
                             },
                             fault -> new BridgeEvent.PoolAnswered(change, false, fault));
             case BridgeAction.LeaveStatus(var statuses) -> accesses.pool().leaveStatus(statuses);
-            case BridgeAction.ReleasePool release ->
-                    Thread.ofVirtual().name("release-pool").start(() -> release(release));
+            case BridgeAction.ReleasePool release -> releasePool(() -> release(release));
             case BridgeAction.StopWaiting(var backends) ->
-                    Thread.ofVirtual()
-                            .name("release-pool")
-                            .start(() -> accesses.pool().stopWaiting(backends));
+                    releasePool(() -> accesses.pool().stopWaiting(backends));
             case BridgeAction.EndSessions(var backend) ->
-                    Thread.ofVirtual()
-                            .name("release-pool")
-                            .start(() -> accesses.pool().endSessions(backend));
-            case BridgeAction.WakeWorker _ ->
-                    Thread.ofVirtual().name("release-pool").start(accesses.pool()::wakeWorker);
+                    releasePool(() -> accesses.pool().endSessions(backend));
+            case BridgeAction.WakeWorker _ -> releasePool(accesses.pool()::wakeWorker);
             case BridgeAction.Look _ -> watch.lookNow();
             case BridgeAction.Question question ->
                     inBackground(
@@ -228,6 +222,10 @@ public final class PoolBridge implements AutoCloseable {
             case BridgeAction.FindFurthest(var token, _) ->
                     new BridgeEvent.FurthestFound(token, -1);
         };
+    }
+
+    private static void releasePool(Runnable work) {
+        Thread.ofVirtual().name("release-pool").start(work);
     }
 
     private void release(BridgeAction.ReleasePool order) {
