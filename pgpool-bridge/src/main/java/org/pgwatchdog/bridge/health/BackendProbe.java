@@ -1,7 +1,6 @@
 package org.pgwatchdog.bridge.health;
 
 import java.time.Duration;
-import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.SessionException;
 
@@ -10,7 +9,7 @@ import org.pgwatchdog.session.SessionException;
 public final class BackendProbe implements AutoCloseable {
     static final String SESSION_NAME = "pgwatchdog_probe";
 
-    private final ProbeLines lines = new ProbeLines("probe");
+    private final ProbeLines lines = new ProbeLines("probe", SESSION_NAME);
 
     /// Logs in as the health check does and asks for the role.
     ///
@@ -28,12 +27,11 @@ public final class BackendProbe implements AutoCloseable {
     }
 
     private ProbeOutcome probe(BackendTarget target, Login login, Duration limit) {
-        LoginTarget.Limits limits = new LoginTarget.Limits(target.times().connectTimeout(), limit);
         try {
             return lines.ask(
-                    target.id(),
-                    target.loginAs(login, SESSION_NAME),
-                    limits,
+                    target,
+                    login,
+                    limit,
                     (session, budget) ->
                             new ProbeOutcome.Answered(Inquiry.role(session, budget.asTimeout())));
         } catch (SessionException e) {

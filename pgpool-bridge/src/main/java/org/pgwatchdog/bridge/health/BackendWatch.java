@@ -210,10 +210,9 @@ final class BackendWatch implements Runnable {
             if (e.isTimeout()) {
                 throw e;
             }
-            return reported.filter(last -> last instanceof BackendHealth.Healthy)
-                    .map(last -> (BackendHealth.Healthy) last)
-                    .map(BackendHealth.Healthy::role)
-                    .orElse(BackendRole.UNKNOWN);
+            return reported.orElse(null) instanceof BackendHealth.Healthy last
+                    ? last.role()
+                    : BackendRole.UNKNOWN;
         }
     }
 

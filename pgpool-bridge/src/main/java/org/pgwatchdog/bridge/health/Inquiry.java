@@ -19,7 +19,11 @@ interface Inquiry<T> {
     /// The role of the server. An error that the server reports is no failure, because the login succeeded.
     static BackendRole role(PgSession session, Duration limit) throws SessionException {
         try {
-            return roleOf(session.ask(IN_RECOVERY, limit));
+            return switch (cell(session.ask(IN_RECOVERY, limit), 0)) {
+                case "t" -> BackendRole.STANDBY;
+                case "f" -> BackendRole.PRIMARY;
+                default -> BackendRole.UNKNOWN;
+            };
         } catch (SessionException e) {
             if (e.isStatementError()) {
                 return BackendRole.UNKNOWN;
@@ -28,14 +32,11 @@ interface Inquiry<T> {
         }
     }
 
-    private static BackendRole roleOf(List<List<String>> rows) {
-        String inRecovery =
-                rows.isEmpty() || rows.getFirst().isEmpty() ? "" : rows.getFirst().getFirst();
-        return switch (inRecovery) {
-            case "t" -> BackendRole.STANDBY;
-            case "f" -> BackendRole.PRIMARY;
-            default -> BackendRole.UNKNOWN;
-        };
+    /// The text in this column of the first row; empty if there is none.
+    static String cell(List<List<String>> rows, int column) {
+        return rows.isEmpty() || rows.getFirst().size() <= column
+                ? ""
+                : rows.getFirst().get(column);
     }
 
     /// The failure as the result of a probe.

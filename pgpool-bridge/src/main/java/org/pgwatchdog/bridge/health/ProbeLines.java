@@ -1,5 +1,6 @@
 package org.pgwatchdog.bridge.health;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,20 +16,25 @@ import org.pgwatchdog.session.SessionException;
 /// no session between two queries. Thread-safe.
 final class ProbeLines implements AutoCloseable {
     private final String name;
+    private final String sessionName;
     private final LinkedHashMap<Key, Line> lines = new LinkedHashMap<>(16, 0.75f, true);
 
     /// @param name the name of the pools, to which the number of the backend is added
-    ProbeLines(String name) {
+    /// @param sessionName the `application_name` of its sessions
+    ProbeLines(String name, String sessionName) {
         this.name = name;
+        this.sessionName = sessionName;
     }
 
-    /// Logs in, sends the queries and logs out, within the limits in total.
+    /// Logs in, sends the queries and logs out, within the limit in total; `connect_timeout` may end it earlier.
     ///
     /// @throws SessionException if the login or a query fails, or the time is over
-    <T> T ask(int id, LoginTarget target, LoginTarget.Limits limits, Inquiry<T> inquiry)
+    <T> T ask(BackendTarget backend, Login login, Duration limit, Inquiry<T> inquiry)
             throws SessionException {
+        var limits = new LoginTarget.Limits(backend.times().connectTimeout(), limit);
+        LoginTarget target = backend.loginAs(login, sessionName);
         TimeLimit budget = new TimeLimit(limits.whole());
-        Line line = line(id, new Key(target, limits));
+        Line line = line(backend.id(), new Key(target, limits));
         if (!line.acquire(budget)) {
             throw SessionException.busy(limits.whole());
         }

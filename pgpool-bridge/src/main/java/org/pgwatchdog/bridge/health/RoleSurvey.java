@@ -11,7 +11,6 @@ import org.pgwatchdog.bridge.engine.Following;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.session.FailureKind;
-import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PgSession;
 import org.pgwatchdog.session.SessionException;
 import org.slf4j.Logger;
@@ -36,7 +35,7 @@ public final class RoleSurvey implements AutoCloseable {
     private static final int VERSION_9_2 = 90_200;
 
     private final Login login;
-    private final ProbeLines lines = new ProbeLines("survey");
+    private final ProbeLines lines = new ProbeLines("survey", SESSION_NAME);
 
     /// @param login `sr_check_user` and so on; without a user, each backend's health check login is used
     public RoleSurvey(Login login) {
@@ -105,9 +104,9 @@ public final class RoleSurvey implements AutoCloseable {
     public boolean isSynchronous(BackendTarget backend, Duration limit) {
         try {
             return lines.ask(
-                    backend.id(),
-                    backend.loginAs(login.isPossible() ? login : backend.login(), SESSION_NAME),
-                    new LoginTarget.Limits(backend.times().connectTimeout(), limit),
+                    backend,
+                    loginFor(backend),
+                    limit,
                     (session, budget) ->
                             rows(session, "SHOW synchronous_standby_names", budget).stream()
                                     .anyMatch(row -> !row.getFirst().isBlank()));
@@ -157,10 +156,14 @@ public final class RoleSurvey implements AutoCloseable {
                 new ProbeOutcome.Failed("no answer within " + limit.toMillis() + " ms", true));
     }
 
+    private Login loginFor(BackendTarget backend) {
+        return login.isPossible() ? login : backend.login();
+    }
+
     /// Queries one backend. If it refuses `sr_check_user`, tries `health_check_user`, because a failover must not fail
     /// for a wrong setting of the other user.
     private BackendSighting look(BackendTarget backend, Duration limit) {
-        Login first = login.isPossible() ? login : backend.login();
+        Login first = loginFor(backend);
         BackendSighting sighting = look(backend, first, limit);
         Optional<ProbeOutcome.Failed> refusal =
                 sighting.problem().filter(failed -> failed.kind() == FailureKind.REFUSES);
@@ -175,10 +178,7 @@ public final class RoleSurvey implements AutoCloseable {
     private BackendSighting look(BackendTarget backend, Login who, Duration limit) {
         try {
             return lines.ask(
-                    backend.id(),
-                    backend.loginAs(who, SESSION_NAME),
-                    new LoginTarget.Limits(backend.times().connectTimeout(), limit),
-                    (session, budget) -> sight(backend, session, budget));
+                    backend, who, limit, (session, budget) -> sight(backend, session, budget));
         } catch (SessionException e) {
             return BackendSighting.failed(backend.id(), Inquiry.failed(e));
         }
@@ -203,9 +203,9 @@ public final class RoleSurvey implements AutoCloseable {
                                         ? "SELECT pg_current_wal_lsn(), pg_walfile_name(pg_current_wal_lsn())"
                                         : "SELECT pg_current_xlog_location(), pg_xlogfile_name(pg_current_xlog_location())",
                                 budget);
-                position = position(written);
+                position = walPosition(Inquiry.cell(written, 0));
                 received = position;
-                timeline = timelineOfFile(written);
+                timeline = timelineOfFile(Inquiry.cell(written, 1));
                 String sync = version == 0 || version >= VERSION_9_2 ? "sync_state" : "''";
                 for (List<String> row :
                         rows(
@@ -231,7 +231,7 @@ public final class RoleSurvey implements AutoCloseable {
                                         ? "SELECT pg_last_wal_replay_lsn(), pg_last_wal_receive_lsn()"
                                         : "SELECT pg_last_xlog_replay_location(), pg_last_xlog_receive_location()",
                                 budget);
-                position = position(positions);
+                position = walPosition(Inquiry.cell(positions, 0));
                 received = furthest(positions);
                 if (version == 0 || version >= VERSION_9_6) {
                     List<List<String>> receivers =
@@ -253,17 +253,17 @@ public final class RoleSurvey implements AutoCloseable {
                                                     row.get(2),
                                                     row.get(3)));
                     // Without a receiver: where the last checkpoint was. A receiver that this user
-                    // may not
-                    // see tells nothing.
-                    timeline =
+                    // may not see tells nothing.
+                    String told =
                             receivers.isEmpty()
-                                    ? whole(
+                                    ? Inquiry.cell(
                                             rows(
                                                     session,
                                                     "SELECT timeline_id FROM pg_control_checkpoint()",
                                                     budget),
                                             0)
-                                    : whole(receivers, 4);
+                                    : Inquiry.cell(receivers, 4);
+                    timeline = number(told, 10);
                 }
             }
             case UNKNOWN -> {
@@ -300,38 +300,26 @@ public final class RoleSurvey implements AutoCloseable {
         }
     }
 
-    /// The number in this column of the first row; empty if there is none.
-    private static OptionalLong whole(List<List<String>> rows, int column) {
-        String text =
-                rows.isEmpty() || rows.getFirst().size() <= column
-                        ? ""
-                        : rows.getFirst().get(column);
+    /// The number in this text; empty if there is none.
+    private static OptionalLong number(String text, int radix) {
         try {
-            return text.isEmpty() ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(text));
+            return text.isEmpty()
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(Long.parseLong(text, radix));
         } catch (NumberFormatException _) {
             return OptionalLong.empty();
         }
     }
 
     /// The name of a file of the write-ahead log begins with its timeline: eight hexadecimal digits.
-    private static OptionalLong timelineOfFile(List<List<String>> written) {
-        String name =
-                written.isEmpty() || written.getFirst().size() < 2 ? "" : written.getFirst().get(1);
-        try {
-            return name.length() < TIMELINE_DIGITS
-                    ? OptionalLong.empty()
-                    : OptionalLong.of(Long.parseLong(name.substring(0, TIMELINE_DIGITS), 16));
-        } catch (NumberFormatException _) {
-            return OptionalLong.empty();
-        }
+    private static OptionalLong timelineOfFile(String name) {
+        return name.length() < TIMELINE_DIGITS
+                ? OptionalLong.empty()
+                : number(name.substring(0, TIMELINE_DIGITS), 16);
     }
 
     private static Duration micros(String text) {
         return Duration.of(Long.parseLong(text), ChronoUnit.MICROS);
-    }
-
-    private static OptionalLong position(List<List<String>> rows) {
-        return rows.isEmpty() ? OptionalLong.empty() : walPosition(rows.getFirst().getFirst());
     }
 
     /// What a standby has received: at least what it has replayed, which may come from an archive.
