@@ -171,16 +171,9 @@ public final class PcpPool implements PoolAccess {
                     case PoolChange.Promote(int id) -> client.promote(id, false, false);
                 };
         boolean accepted =
-                switch (outcome) {
-                    case PcpOutcome.Done<PcpAccepted> _ -> true;
-                    case PcpOutcome.Refused<PcpAccepted> refused ->
-                            refused.line().contains(ALREADY);
-                    case PcpOutcome.Denied<PcpAccepted> _,
-                            PcpOutcome.Unreachable<PcpAccepted> _,
-                            PcpOutcome.TimedOut<PcpAccepted> _,
-                            PcpOutcome.Broken<PcpAccepted> _ ->
-                            false;
-                };
+                outcome instanceof PcpOutcome.Done<?>
+                        || (outcome instanceof PcpOutcome.Refused<?>
+                                && outcome.line().contains(ALREADY));
         return new Verdict(accepted, accepted ? "" : outcome.line());
     }
 }

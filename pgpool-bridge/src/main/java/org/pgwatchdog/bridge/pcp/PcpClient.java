@@ -77,12 +77,7 @@ public final class PcpClient {
 
     /// The number of configured backends. Fast, because pgpool probes none of them.
     public PcpOutcome<Integer> nodeCount() {
-        return call(talk ->
-                ask(
-                        talk,
-                        new PcpRequest.CountNodes(),
-                        PcpAnswer.NodeCount.class,
-                        PcpAnswer.NodeCount::count));
+        return call(PcpClient::askForCount);
     }
 
     /// The form of PCP that this pgpool speaks. Queried once, and again after [#forgetLayout] or a failed call.
@@ -149,9 +144,26 @@ public final class PcpClient {
     /// One backend; pgpool probes it as in [#nodes].
     public PcpOutcome<PcpNode> node(int id) {
         if (id < 0) {
-            return noSuchNode(id);
+            return new PcpOutcome.Refused<>("there is no node " + id, "asked of " + target);
         }
         return call(talk -> askForNode(talk, id));
+    }
+
+    private static PcpOutcome<Integer> askForCount(PcpConversation talk) throws IOException {
+        return ask(
+                talk,
+                new PcpRequest.CountNodes(),
+                PcpAnswer.NodeCount.class,
+                PcpAnswer.NodeCount::count);
+    }
+
+    private static PcpOutcome<PcpHealthStatistics> askForStatistics(PcpConversation talk, int id)
+            throws IOException {
+        return ask(
+                talk,
+                new PcpRequest.GetHealthStatistics(id),
+                PcpAnswer.HealthStatistics.class,
+                PcpAnswer.HealthStatistics::statistics);
     }
 
     private static PcpOutcome<PcpNode> askForNode(PcpConversation talk, int id) throws IOException {
@@ -174,26 +186,13 @@ public final class PcpClient {
 
     /// The health check's statistics for a backend; since 4.2.
     public PcpOutcome<PcpHealthStatistics> healthCheckStatistics(int id) {
-        return call(talk ->
-                ask(
-                        talk,
-                        new PcpRequest.GetHealthStatistics(id),
-                        PcpAnswer.HealthStatistics.class,
-                        PcpAnswer.HealthStatistics::statistics));
+        return call(talk -> askForStatistics(talk, id));
     }
 
     /// The health check's statistics for all backends, in one session; since 4.2. They include each backend's status
     /// and role, and pgpool probes nothing.
     public PcpOutcome<List<PcpHealthStatistics>> allHealthCheckStatistics() {
-        return call(talk ->
-                forEachNode(
-                        talk,
-                        id ->
-                                ask(
-                                        talk,
-                                        new PcpRequest.GetHealthStatistics(id),
-                                        PcpAnswer.HealthStatistics.class,
-                                        PcpAnswer.HealthStatistics::statistics)));
+        return call(talk -> forEachNode(talk, id -> askForStatistics(talk, id)));
     }
 
     /// A query about one node.
@@ -204,12 +203,7 @@ public final class PcpClient {
     /// Queries one node after the other, up to the first that gives no answer.
     private static <T> PcpOutcome<List<T>> forEachNode(
             PcpConversation talk, NodeQuestion<T> question) throws IOException {
-        PcpOutcome<Integer> count =
-                ask(
-                        talk,
-                        new PcpRequest.CountNodes(),
-                        PcpAnswer.NodeCount.class,
-                        PcpAnswer.NodeCount::count);
+        PcpOutcome<Integer> count = askForCount(talk);
         List<T> all = new ArrayList<>();
         int nodes = count instanceof PcpOutcome.Done<Integer>(Integer number) ? number : 0;
         PcpOutcome<List<T>> outcome = count.map(_ -> all);
@@ -244,21 +238,12 @@ public final class PcpClient {
     /// 127 and runs a failback for the empty slot.
     public PcpOutcome<PcpAccepted> attach(int id) {
         return call(talk -> {
-            PcpOutcome<Integer> count =
-                    ask(
-                            talk,
-                            new PcpRequest.CountNodes(),
-                            PcpAnswer.NodeCount.class,
-                            PcpAnswer.NodeCount::count);
+            PcpOutcome<Integer> count = askForCount(talk);
             if (!(count instanceof PcpOutcome.Done<Integer>(Integer nodes))) {
                 return count.map(_ -> new PcpAccepted());
             }
             return id >= 0 && id < nodes
-                    ? ask(
-                            talk,
-                            new PcpRequest.Attach(id),
-                            PcpAnswer.Accepted.class,
-                            _ -> new PcpAccepted())
+                    ? order(talk, new PcpRequest.Attach(id))
                     : new PcpOutcome.Refused<>(
                             "there is no node " + id + " to attach",
                             "pgpool on " + target + " has " + nodes + " nodes");
@@ -295,7 +280,12 @@ public final class PcpClient {
     }
 
     private PcpOutcome<PcpAccepted> command(PcpRequest request) {
-        return call(talk -> ask(talk, request, PcpAnswer.Accepted.class, _ -> new PcpAccepted()));
+        return call(talk -> order(talk, request));
+    }
+
+    private static PcpOutcome<PcpAccepted> order(PcpConversation talk, PcpRequest request)
+            throws IOException {
+        return ask(talk, request, PcpAnswer.Accepted.class, _ -> new PcpAccepted());
     }
 
     /// The steps of a call in an open session.
@@ -363,11 +353,17 @@ public final class PcpClient {
                                 + unusable.getMessage());
             }
             talk.connect();
-            PcpOutcome<PcpAccepted> login = login(talk, PcpAuthentication.digest(password));
-            if (!(login instanceof PcpOutcome.Done<PcpAccepted>)) {
-                return login.map(_ -> {
-                    throw new IllegalStateException("not logged in");
-                });
+            if (login(talk, PcpAuthentication.digest(password))
+                    instanceof PcpAnswer.Failure(PcpReport report)) {
+                return new PcpOutcome.Denied<>(
+                        "pgpool on "
+                                + target
+                                + " did not let PCP user \""
+                                + target.user()
+                                + "\" in ("
+                                + report.line()
+                                + "); compare its line in pgpool's pcp.conf with the password file "
+                                + passfile.file());
             }
             PcpOutcome<T> outcome = steps.run(talk);
             sayGoodbye(talk);
@@ -382,26 +378,13 @@ public final class PcpClient {
         }
     }
 
-    private PcpOutcome<PcpAccepted> login(PcpConversation talk, String digest) throws IOException {
+    private PcpAnswer login(PcpConversation talk, String digest) throws IOException {
         PcpAnswer answer = talk.ask(new PcpRequest.Salt());
         if (answer instanceof PcpAnswer.Salt salt) {
-            answer =
-                    talk.ask(
-                            new PcpRequest.Login(
-                                    target.user(),
-                                    PcpAuthentication.answer(digest, target.user(), salt)));
+            String proof = PcpAuthentication.answer(digest, target.user(), salt);
+            return talk.ask(new PcpRequest.Login(target.user(), proof));
         }
-        return answer instanceof PcpAnswer.Failure(PcpReport report)
-                ? new PcpOutcome.Denied<>(
-                        "pgpool on "
-                                + target
-                                + " did not let PCP user \""
-                                + target.user()
-                                + "\" in ("
-                                + report.line()
-                                + "); compare its line in pgpool's pcp.conf with the password file "
-                                + passfile.file())
-                : new PcpOutcome.Done<>(new PcpAccepted());
+        return answer;
     }
 
     private static <A extends PcpAnswer, T> PcpOutcome<T> ask(
@@ -419,10 +402,6 @@ public final class PcpClient {
                     "PCP answer with " + answer.nodes().size() + " nodes instead of one");
         }
         return answer.nodes().getFirst();
-    }
-
-    private <T> PcpOutcome<T> noSuchNode(int id) {
-        return new PcpOutcome.Refused<>("there is no node " + id, "asked of " + target);
     }
 
     /// Ends the session. The answer has arrived, so an error makes no difference.

@@ -3,6 +3,7 @@ package org.pgwatchdog.bridge.pcp;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -46,8 +47,7 @@ public record PcpPassfile(Path file) {
             }
         }
         throw new IOException(
-                "the password file "
-                        + file
+                name()
                         + " has no line for "
                         + quoted(target.host())
                         + ":"
@@ -61,36 +61,40 @@ public record PcpPassfile(Path file) {
         try {
             if (!Files.isRegularFile(file)) {
                 throw new IOException(
-                        "the password file "
-                                + file
+                        name()
                                 + (Files.exists(file)
                                         ? " is not a regular file"
                                         : " does not exist"));
             }
             checkPermissions();
-            try (InputStream in = Files.newInputStream(file)) {
-                byte[] bytes = in.readNBytes(PcpLimits.FILE_BYTES_MAX + 1);
-                if (bytes.length > PcpLimits.FILE_BYTES_MAX) {
-                    throw new IOException(
-                            "the password file "
-                                    + file
-                                    + " has more than "
-                                    + PcpLimits.FILE_BYTES_MAX
-                                    + " bytes");
-                }
-                String text = new String(bytes, StandardCharsets.UTF_8);
-                if (text.indexOf('\0') >= 0) {
-                    throw new IOException(
-                            "the password file " + file + " is not UTF-8 text; save it as UTF-8");
-                }
-                return text.replaceFirst("^\ufeff", "");
-            }
-        } catch (java.nio.file.AccessDeniedException denied) {
-            throw new IOException(
-                    "the password file " + file + " cannot be read: no permission", denied);
+            return text(file, name());
+        } catch (AccessDeniedException denied) {
+            throw new IOException(name() + " cannot be read: no permission", denied);
         } catch (NoSuchFileException gone) {
-            throw new IOException("the password file " + file + " does not exist", gone);
+            throw new IOException(name() + " does not exist", gone);
         }
+    }
+
+    /// The text of a password file or a `pcp.conf`, without a byte-order mark.
+    ///
+    /// @param name the file in messages
+    static String text(Path file, String name) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(PcpLimits.FILE_BYTES_MAX + 1);
+            if (bytes.length > PcpLimits.FILE_BYTES_MAX) {
+                throw new IOException(
+                        name + " has more than " + PcpLimits.FILE_BYTES_MAX + " bytes");
+            }
+            String text = new String(bytes, StandardCharsets.UTF_8);
+            if (text.indexOf('\0') >= 0) {
+                throw new IOException(name + " is not UTF-8 text; save it as UTF-8");
+            }
+            return text.replaceFirst("^\ufeff", "");
+        }
+    }
+
+    private String name() {
+        return "the password file " + file;
     }
 
     private void checkPermissions() throws IOException {
@@ -99,15 +103,13 @@ public record PcpPassfile(Path file) {
             permissions.retainAll(Files.getPosixFilePermissions(file));
             if (!permissions.isEmpty()) {
                 throw new IOException(
-                        "the password file "
-                                + file
+                        name()
                                 + " is open to group or others, so it is not used; run chmod 600 "
                                 + file);
             }
         } catch (UnsupportedOperationException noPermissionsHere) {
             throw new IOException(
-                    "the password file " + file + " is on a file system without permissions",
-                    noPermissionsHere);
+                    name() + " is on a file system without permissions", noPermissionsHere);
         }
     }
 
@@ -115,38 +117,29 @@ public record PcpPassfile(Path file) {
     private static Optional<String> match(String line, PcpTarget target, String host) {
         int at = 0;
         for (String wanted : new String[] {host, Integer.toString(target.port()), target.user()}) {
-            at = afterField(line, at, wanted);
-            if (at < 0) {
+            StringBuilder field = new StringBuilder();
+            int end = readField(line, at, field);
+            if (end == line.length()
+                    || !(line.startsWith("*:", at) || wanted.contentEquals(field))) {
                 return Optional.empty();
             }
+            at = end + 1;
         }
         StringBuilder password = new StringBuilder();
-        for (; at < line.length() && line.charAt(at) != ':'; at++) {
-            if (line.charAt(at) == '\\' && at + 1 < line.length()) {
-                at++;
-            }
-            password.append(line.charAt(at));
-        }
+        readField(line, at, password);
         return Optional.of(password.toString());
     }
 
-    /// The start of the next field, or -1 if the one at `from` does not match `wanted`.
-    private static int afterField(String line, int from, String wanted) {
-        if (line.startsWith("*:", from)) {
-            return from + 2;
-        }
+    /// Reads the field at `from` without its backslashes, and returns the index after it.
+    private static int readField(String line, int from, StringBuilder field) {
         int at = from;
-        int matched = 0;
         for (; at < line.length() && line.charAt(at) != ':'; at++) {
             if (line.charAt(at) == '\\' && at + 1 < line.length()) {
                 at++;
             }
-            if (matched == wanted.length() || line.charAt(at) != wanted.charAt(matched)) {
-                return -1;
-            }
-            matched++;
+            field.append(line.charAt(at));
         }
-        return at < line.length() && matched == wanted.length() ? at + 1 : -1;
+        return at;
     }
 
     /// The field as it must be written in the file.

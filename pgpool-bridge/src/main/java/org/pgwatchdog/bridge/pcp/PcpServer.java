@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.pgwatchdog.wire.pcp.PcpFrameDecoder;
 import org.pgwatchdog.wire.pcp.PcpFrameEncoder;
@@ -66,7 +67,9 @@ public final class PcpServer implements AutoCloseable {
             Supplier<PcpNode.Layout> layout,
             Patience patience) {
         this.listen = listen;
-        this.service = new PcpSession.Service(desk, new PcpUsers(pcpConf), layout, patience);
+        var lastWarning = new AtomicLong(System.nanoTime() - PcpLimits.WARNING_INTERVAL.toNanos());
+        this.service =
+                new PcpSession.Service(desk, new PcpUsers(pcpConf), layout, patience, lastWarning);
     }
 
     /// The time limits of the server.

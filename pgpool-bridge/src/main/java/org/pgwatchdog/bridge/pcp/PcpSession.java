@@ -55,18 +55,6 @@ final class PcpSession extends SimpleChannelInboundHandler<PcpFrame> {
             Supplier<PcpNode.Layout> layout,
             PcpServer.Patience patience,
             AtomicLong lastWarning) {
-        Service(
-                PcpDesk desk,
-                PcpUsers users,
-                Supplier<PcpNode.Layout> layout,
-                PcpServer.Patience patience) {
-            this(
-                    desk,
-                    users,
-                    layout,
-                    patience,
-                    new AtomicLong(System.nanoTime() - PcpLimits.WARNING_INTERVAL.toNanos()));
-        }
 
         /// The codec for the form of PCP that the tools understand now.
         PcpServerCodec codec() {

@@ -1,9 +1,6 @@
 package org.pgwatchdog.bridge.pcp;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.pgwatchdog.wire.pcp.PcpAnswer;
 import org.pgwatchdog.wire.pcp.PcpAuthentication;
@@ -19,7 +16,7 @@ record PcpUsers(Path file) {
     /// @throws IOException if the file cannot be read
     boolean admits(PcpRequest.Login login, PcpAnswer.Salt salt) throws IOException {
         boolean admitted = false;
-        for (String line : read().lines().toList()) {
+        for (String line : PcpPassfile.text(file, file.toString()).lines().toList()) {
             int colon = line.indexOf(':');
             if (line.startsWith("#") || colon < 0) {
                 continue;
@@ -32,20 +29,5 @@ record PcpUsers(Path file) {
             admitted |= right;
         }
         return admitted;
-    }
-
-    private String read() throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(PcpLimits.FILE_BYTES_MAX + 1);
-            if (bytes.length > PcpLimits.FILE_BYTES_MAX) {
-                throw new IOException(
-                        file + " has more than " + PcpLimits.FILE_BYTES_MAX + " bytes");
-            }
-            String text = new String(bytes, StandardCharsets.UTF_8);
-            if (text.indexOf('\0') >= 0) {
-                throw new IOException(file + " is not UTF-8 text; save it as UTF-8");
-            }
-            return text.replaceFirst("^\ufeff", "");
-        }
     }
 }
