@@ -61,7 +61,7 @@ record BackendSection(ConfigValues configValues) {
         String host = configValues.text("backend_hostname" + index);
         return new Backend(
                 index,
-                host.isEmpty() ? ConfigValues.socketDirectory().toString() : host,
+                host.isEmpty() ? StandardFiles.socketDirectory().toString() : host,
                 configValues.whole("backend_port" + index),
                 Double.parseDouble(configValues.text("backend_weight" + index)),
                 configValues.text("backend_data_directory" + index),

@@ -3,7 +3,6 @@ package org.pgwatchdog.bridge.conf;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.pgwatchdog.bridge.conf.BridgeSettings.Backend;
 import org.pgwatchdog.bridge.conf.BridgeSettings.ClusteringMode;
 import org.pgwatchdog.bridge.conf.BridgeSettings.Commands;
@@ -15,9 +14,6 @@ import org.pgwatchdog.bridge.conf.BridgeSettings.ReplicationCheck;
 /// Defines and reads the parameters of the bridge, and checks whether they suffice for its mode.
 record BridgeSection(ConfigValues configValues) {
     private static final String PCP_CONF = "pcp.conf";
-
-    /// Matches pgwatchdog's own command as a hook of pgpool, with any path and quotes.
-    private static final Pattern NOTIFY = Pattern.compile("pgwatchdog['\"]?\\s+notify\\b");
 
     private static final List<String> COMMANDS =
             List.of("failover_command", "failback_command", "follow_primary_command");
@@ -217,7 +213,7 @@ record BridgeSection(ConfigValues configValues) {
     /// the operator's own commands.
     private void judgeCommands() {
         for (String key : COMMANDS) {
-            if (NOTIFY.matcher(configValues.text(key)).find()) {
+            if (Commands.isHook(configValues.text(key))) {
                 configValues.problem(
                         key,
                         "is pgwatchdog's own hook, which would call itself",

@@ -182,11 +182,18 @@ public record BridgeSettings(
             Duration followPrimaryTimeout,
             String recoveryBegin,
             String recoveryEnd) {
+        private static final Pattern NOTIFY = Pattern.compile("pgwatchdog['\"]?\\s+notify\\b");
+
         /// One command that only prints or does nothing, without substitutions and redirections.
         private static final Pattern IDLE =
                 Pattern.compile(
                         "(?:(?:/usr)?/bin/)?(?:echo|printf|logger|true|:|exit 0)"
                                 + "(?:\\s(?:[^'\"`$;&|<>()\\\\\\n]++|'[^']*+'|\"[^\"`$\\\\]*+\")*+)?");
+
+        /// Whether a command is pgwatchdog's own hook for pgpool, with any path and quotes.
+        public static boolean isHook(String command) {
+            return NOTIFY.matcher(command).find();
+        }
 
         /// Whether `failover_command` may promote a standby. Where another tool does that, it is empty, or only prints
         /// something, as in popular container images.

@@ -10,12 +10,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.pgwatchdog.core.model.NodeAddress;
 
 /// Converts a configuration of Pgpool-II 3.2 to 4.1 to the form of 4.2 and later. Parameters are renamed, merged, or
 /// commented out with the reason; comments, the order and all other lines stay. One of 4.2 only gets its defaults written out.
 public final class ConfConversion {
-
     /// Converts one file.
     ///
     /// @param file the old file; an `include` in it is kept, but what it includes is not converted
@@ -35,6 +36,13 @@ public final class ConfConversion {
     /// node's file.
     public static ConversionResult convertInOrder(Path file) {
         return convert(file, OptionalInt.empty(), Optional.empty());
+    }
+
+    /// The hosts with their node numbers, for messages.
+    public static String numbered(List<String> hosts) {
+        return IntStream.range(0, hosts.size())
+                .mapToObj(id -> id + " = " + hosts.get(id))
+                .collect(Collectors.joining(", "));
     }
 
     private static ConversionResult convert(

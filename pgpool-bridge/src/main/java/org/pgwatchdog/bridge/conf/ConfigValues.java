@@ -1,6 +1,5 @@
 package org.pgwatchdog.bridge.conf;
 
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,8 +13,6 @@ import java.util.TreeSet;
 
 /// Typed access to the values of a configuration that is being loaded, and the list of its problems. For one thread.
 final class ConfigValues {
-    private static final Path DEBIAN_RUN = Path.of("/var/run/postgresql");
-
     private final EffectiveValues effective;
     private final Set<String> rejected;
     private final ConfProblems problems;
@@ -143,12 +140,6 @@ final class ConfigValues {
     /// The same for a path that may be switched off by the empty text.
     Optional<Path> optionalPath(String name) {
         return optional(name).map(_ -> path(name, effective.directory()));
-    }
-
-    /// The default directory for sockets: that of Debian's packages if it exists, otherwise that of the original
-    /// Pgpool-II.
-    static Path socketDirectory() {
-        return Files.isDirectory(DEBIAN_RUN) ? DEBIAN_RUN : Path.of("/tmp");
     }
 
     /// The indexes that occur in written keys of the parameter, in order.

@@ -35,7 +35,7 @@ public record DaemonPlace(Path directory, int wdPort) {
                     value(conf, "control_socket_dir")
                             .or(() -> value(conf, "wd_ipc_socket_dir"))
                             .map(text -> conf.directory().resolve(text).normalize())
-                            .orElseGet(ConfigValues::socketDirectory);
+                            .orElseGet(StandardFiles::socketDirectory);
             return port.map(number -> new DaemonPlace(directory, number));
         } catch (InvalidPathException | IOException unusable) {
             return Optional.empty();

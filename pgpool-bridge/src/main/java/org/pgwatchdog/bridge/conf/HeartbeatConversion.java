@@ -15,7 +15,6 @@ import org.pgwatchdog.core.model.NodeId;
 /// @param nodes this node, then the others
 record HeartbeatConversion(
         ConfText text, List<NodeAddress> nodes, NodeConversion numbers, List<HeartbeatPath> paths) {
-
     /// Converts all paths.
     ///
     /// @param ownPort `wd_heartbeat_port`

@@ -13,7 +13,6 @@ import org.pgwatchdog.core.model.NodeId;
 /// Reads the cluster and its heartbeat from the parameters of Pgpool-II 3.x: this node first, then the others in the order of their
 /// numbers, as natives list them (protocol v3, 8.1).
 record LegacyNodes(ConfigValues configValues) {
-
     /// One path of the heartbeat.
     ///
     /// @param index the number N of `heartbeat_destination<N>`; not a node's number

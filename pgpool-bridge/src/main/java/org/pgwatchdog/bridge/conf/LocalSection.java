@@ -23,9 +23,6 @@ import org.pgwatchdog.wire.auth.WatchdogKey;
 record LocalSection(ConfigValues configValues) {
     private static final String ACCEPTED = "wd_authkey_accepted";
 
-    /// Created by the package or the service (`StateDirectory=`); survives a restart of the host.
-    private static final Path STATE = Path.of("/var/lib/pgwatchdog");
-
     /// The parameters of Pgpool-II.
     static final List<Parameter> NATIVE =
             List.of(
@@ -124,7 +121,7 @@ record LocalSection(ConfigValues configValues) {
                             + port,
                     "the same port");
         }
-        Path run = ConfigValues.socketDirectory();
+        Path run = StandardFiles.socketDirectory();
         Path debianLog = Path.of("/var/log/postgresql");
         Path work = Files.isDirectory(debianLog) ? debianLog : Path.of("/tmp");
         List<String> sockets = configValues.list("unix_socket_directories", ',');
@@ -151,13 +148,14 @@ record LocalSection(ConfigValues configValues) {
     }
 
     Control control() {
+        Path state = Path.of(StandardFiles.STATE_DIRECTORY);
         Path directory = configValues.path("control_socket_dir", socketDirectory());
         return new Control(
                 directory,
                 configValues.optional("control_socket_group"),
                 configValues.optional("http_listen").flatMap(Validators::endpoint),
                 configValues.optional("leader_listen").flatMap(Validators::endpoint),
-                configValues.path("state_dir", Files.isWritable(STATE) ? STATE : directory));
+                configValues.path("state_dir", Files.isWritable(state) ? state : directory));
     }
 
     Partition partition() {
@@ -177,7 +175,7 @@ record LocalSection(ConfigValues configValues) {
     }
 
     private Path socketDirectory() {
-        return configValues.path("wd_ipc_socket_dir", ConfigValues.socketDirectory());
+        return configValues.path("wd_ipc_socket_dir", StandardFiles.socketDirectory());
     }
 
     private static Parameter directory(String name) {

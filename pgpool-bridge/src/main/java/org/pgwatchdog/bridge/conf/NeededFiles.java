@@ -17,7 +17,7 @@ public final class NeededFiles {
     public static List<Path> of(List<Path> files) {
         PgpoolConf conf = PgpoolConf.read(files);
         Set<Path> needed = new LinkedHashSet<>(conf.files());
-        needed.add(conf.directory().resolve(SettingsLoader.NODE_ID_FILE));
+        needed.add(conf.directory().resolve(StandardFiles.NODE_ID_FILE));
         for (ConfEntry entry : conf.entries()) {
             boolean counts = conf.find(entry.key()).filter(entry::equals).isPresent();
             boolean isSecret = Parameters.find(entry.key()).filter(Parameter::secret).isPresent();

@@ -16,7 +16,6 @@ import org.pgwatchdog.core.model.NodeId;
 /// @param numbers their new numbers
 record NodeConversion(
         ConfText text, ConfigValues configValues, List<NodeAddress> nodes, List<Integer> numbers) {
-
     /// The numbers for this node and the others, which get the remaining ones in their order.
     ///
     /// @param own the number of this node; empty to sort the nodes by hosts and ports, which gives the same result for

@@ -89,6 +89,11 @@ public final class PgpoolConf {
                 .orElse(name);
     }
 
+    /// Whether pgpool reads this value as off.
+    public static boolean isOff(String value) {
+        return ValueText.flag(value).equals(Optional.of(false));
+    }
+
     /// The errors of reading, in the order of files and lines.
     public List<ConfProblem> problems() {
         return problems;

@@ -51,7 +51,7 @@ public record SettingsDiff(
             }
         }
         if (current.effective().nodeId() != next.effective().nodeId()) {
-            needRestart.add("pgpool_node_id");
+            needRestart.add(StandardFiles.NODE_ID_FILE);
         }
         EffectiveValues values =
                 new EffectiveValues(

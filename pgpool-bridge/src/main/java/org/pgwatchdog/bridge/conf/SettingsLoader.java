@@ -10,8 +10,6 @@ import org.pgwatchdog.core.model.NodeId;
 
 /// Builds [WatchdogSettings] from files: reads them, checks each value, then checks the values together.
 final class SettingsLoader {
-    static final String NODE_ID_FILE = "pgpool_node_id";
-
     static SettingsResult load(List<Path> files, OptionalInt nodeId) {
         ConfProblems problems = new ConfProblems();
         ConfProblems warnings = new ConfProblems();
@@ -94,7 +92,7 @@ final class SettingsLoader {
             problems.add(ConfProblem.missing("--node-id", "is out of range", valid));
             return -1;
         }
-        Path file = directory.resolve(NODE_ID_FILE);
+        Path file = directory.resolve(StandardFiles.NODE_ID_FILE);
         try {
             OptionalInt id = writtenNodeId(directory);
             if (id.isPresent() && id.getAsInt() <= NodeId.MAX) {
@@ -109,7 +107,7 @@ final class SettingsLoader {
 
     /// The number in the file of the node id; empty if the file has something else.
     static OptionalInt writtenNodeId(Path directory) throws IOException {
-        String text = SecretFile.read(directory.resolve(NODE_ID_FILE)).strip();
+        String text = SecretFile.read(directory.resolve(StandardFiles.NODE_ID_FILE)).strip();
         return text.matches("[0-9]{1,3}")
                 ? OptionalInt.of(Integer.parseInt(text))
                 : OptionalInt.empty();

@@ -21,6 +21,13 @@ public final class StandardFiles {
     /// The file that only pgwatchdog reads, below the root directory.
     public static final String OWN_FILE = "etc/pgwatchdog/pgwatchdog.conf";
 
+    /// The file with this node's number, beside the first configuration file.
+    public static final String NODE_ID_FILE = "pgpool_node_id";
+
+    /// Created by the package or the service (`StateDirectory=`); survives a restart of the host. After the archive was
+    /// unpacked it is not there before the first start.
+    public static final String STATE_DIRECTORY = "/var/lib/pgwatchdog";
+
     /// The usual places below the root directory: of Debian and Ubuntu, of RHEL and its derivatives, and of a build
     /// from source.
     private static final List<String> POOL_FILES =
@@ -30,6 +37,13 @@ public final class StandardFiles {
                     "usr/local/etc/pgpool.conf");
 
     private StandardFiles() {}
+
+    /// The default directory for sockets: that of Debian's packages if it exists, otherwise that of the original
+    /// Pgpool-II.
+    public static Path socketDirectory() {
+        Path debian = Path.of("/var/run/postgresql");
+        return Files.isDirectory(debian) ? debian : Path.of("/tmp");
+    }
 
     /// The existing files of this host, in the order of `-f`; empty if there are none.
     public static List<Path> find() {

@@ -200,7 +200,7 @@ class WatchdogSettingsTest {
         assertThat(pool.backends())
                 .containsExactly(
                         new PoolConfig.Backend("db1", 5432),
-                        new PoolConfig.Backend(ConfigValues.socketDirectory().toString(), 5433));
+                        new PoolConfig.Backend(StandardFiles.socketDirectory().toString(), 5433));
         assertThat(pool.nodes()).hasSize(3);
         assertThat(settings.cluster().failover().voteLifetime()).isEqualTo(Duration.ofSeconds(66));
     }

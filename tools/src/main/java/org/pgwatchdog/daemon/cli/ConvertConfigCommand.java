@@ -106,20 +106,13 @@ final class ConvertConfigCommand implements Callable<Integer> {
             say(file + ": means the same to 4.2, to later releases and to pgwatchdog now");
             return;
         }
-        StringBuilder nodes = new StringBuilder();
-        for (int number = 0; number < converted.nodes().size(); number++) {
-            nodes.append(number == 0 ? "" : ", ")
-                    .append(number)
-                    .append(" = ")
-                    .append(converted.nodes().get(number));
-        }
         say(
                 file
                         + ": converted from the names of "
                         + converted.release()
                         + (release.isEmpty() ? " (if it is another release, say --from)" : "")
                         + "; the nodes are "
-                        + nodes
+                        + ConfConversion.numbered(converted.nodes())
                         + "; on all nodes these numbers must be the same");
         say(
                 file

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.pgwatchdog.bridge.conf.BridgeSettings.Commands;
 import org.pgwatchdog.bridge.conf.ConfConversion;
-import org.pgwatchdog.bridge.conf.ConfEntry;
 import org.pgwatchdog.bridge.conf.ConfLimits;
 import org.pgwatchdog.bridge.conf.ConfProblem;
 import org.pgwatchdog.bridge.conf.ConversionResult;
@@ -95,7 +95,7 @@ record Configuration(
         return switch (ConfConversion.convertInOrder(file)) {
             case ConversionResult.Converted done -> done.content();
             case ConversionResult.Refused(List<ConfProblem> problems) ->
-                    throw new SetupRefusal(problems.stream().map(Object::toString).toList());
+                    throw new SetupRefusal(problems);
         };
     }
 
@@ -133,20 +133,30 @@ record Configuration(
     private static PgpoolConf readable(Path file) throws SetupRefusal {
         PgpoolConf conf = PgpoolConf.read(List.of(file));
         if (!conf.problems().isEmpty()) {
-            throw new SetupRefusal(conf.problems().stream().map(Object::toString).toList());
+            throw new SetupRefusal(conf.problems());
         }
         return conf;
     }
 
     /// The value that pgwatchdog uses.
     Optional<String> value(String key) {
-        return own.flatMap(conf -> conf.find(key)).or(() -> pool.find(key)).map(ConfEntry::value);
+        return ownValue(key).or(() -> pool.value(key));
     }
 
-    /// Whether pgwatchdog's own file sets this, and not to nothing.
-    boolean hasOwn(String key) {
-        return own.flatMap(conf -> conf.find(key))
-                .filter(entry -> !entry.value().isEmpty())
+    /// The value in pgwatchdog's own file.
+    Optional<String> ownValue(String key) {
+        return own.flatMap(conf -> conf.value(key));
+    }
+
+    /// Whether `manage_replication` is on already.
+    boolean managesReplication() {
+        return text("manage_replication").filter(text -> !PgpoolConf.isOff(text)).isPresent();
+    }
+
+    /// Whether this backend is configured, and on this host.
+    boolean isBackendOn(Host host, int id) {
+        return text("backend_hostname" + id)
+                .filter(name -> name.startsWith("/") || host.networkOf(name).isPresent())
                 .isPresent();
     }
 
@@ -165,16 +175,17 @@ record Configuration(
     Optional<String> replaced(String key) {
         return FileChange.copiesOf(poolFile).reversed().stream()
                 .map(copy -> PgpoolConf.read(List.of(copy)))
-                .filter(copy -> isOperators(copy.find("failover_command")))
+                .filter(copy ->
+                        copy.value("failover_command")
+                                .filter(Configuration::isOperators)
+                                .isPresent())
                 .findFirst()
                 .flatMap(copy -> inFile(copy, key))
                 .filter(text -> !text.isEmpty());
     }
 
-    private static boolean isOperators(Optional<ConfEntry> command) {
-        return command.map(ConfEntry::value)
-                .filter(text -> !text.isEmpty() && !PoolChanges.isHook(text))
-                .isPresent();
+    private static boolean isOperators(String command) {
+        return !command.isEmpty() && !Commands.isHook(command);
     }
 
     /// The value that pgwatchdog uses, unless it is empty.

@@ -1,9 +1,11 @@
 package org.pgwatchdog.daemon.setup;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -26,6 +28,29 @@ final class FileChange {
         this.content = content.clone();
         this.access = access;
         this.isPools = isPools;
+    }
+
+    /// A file that is not pgpool's, with this text.
+    static FileChange of(Path file, String text, Access access) {
+        return new FileChange(file, text.getBytes(StandardCharsets.UTF_8), access, false);
+    }
+
+    /// The bytes of a file as Latin-1 characters; empty if there is no such file.
+    static String read(Path file) throws IOException {
+        return Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    }
+
+    /// Creates a file that only its owner can read.
+    static Path createPrivate(Path file) throws IOException {
+        return Files.createFile(
+                file,
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+
+    static void giveTo(String user, Path file) throws IOException {
+        Files.setOwner(
+                file,
+                file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(user));
     }
 
     /// The readers of a new file.
@@ -64,10 +89,7 @@ final class FileChange {
             boolean isNew = !Files.exists(file);
             if (isNew) {
                 Files.createDirectories(file.toAbsolutePath().getParent());
-                Files.createFile(
-                        file,
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------")));
+                createPrivate(file);
             }
             Files.write(file, content);
             if (isNew) {
@@ -87,9 +109,7 @@ final class FileChange {
 
     private Path copyOf() throws IOException {
         return Files.copy(
-                file,
-                copy(file, copiesOf(file).size() + 1),
-                java.nio.file.StandardCopyOption.COPY_ATTRIBUTES);
+                file, copy(file, copiesOf(file).size() + 1), StandardCopyOption.COPY_ATTRIBUTES);
     }
 
     /// The copies of `file` that earlier changes have left, the oldest first.
@@ -111,12 +131,7 @@ final class FileChange {
                     Files.setPosixFilePermissions(
                             file, PosixFilePermissions.fromString("rw-r--r--"));
             case Access.Private _ -> {}
-            case Access.Secret(String user) ->
-                    Files.setOwner(
-                            file,
-                            file.getFileSystem()
-                                    .getUserPrincipalLookupService()
-                                    .lookupPrincipalByName(user));
+            case Access.Secret(String user) -> giveTo(user, file);
             case Access.Like(Path other) -> {
                 PosixFileAttributes theirs = Files.readAttributes(other, PosixFileAttributes.class);
                 PosixFileAttributeView ours =

@@ -1,6 +1,7 @@
 package org.pgwatchdog.daemon.setup;
 
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -49,8 +50,13 @@ record Host(
         }
     }
 
-    /// Whether `address` belongs to this host.
-    boolean has(InetAddress address) {
-        return networks.stream().anyMatch(one -> one.address().equals(address));
+    /// The first address of this host that a name has; empty if it is another host's, or is not resolved.
+    Optional<Network> networkOf(String hostName) {
+        try {
+            List<InetAddress> addresses = List.of(InetAddress.getAllByName(hostName));
+            return networks.stream().filter(one -> addresses.contains(one.address())).findFirst();
+        } catch (UnknownHostException unknown) {
+            return Optional.empty();
+        }
     }
 }

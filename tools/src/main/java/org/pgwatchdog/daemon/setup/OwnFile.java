@@ -1,6 +1,8 @@
 package org.pgwatchdog.daemon.setup;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,35 +22,49 @@ final class OwnFile {
     private final ConfEdit edit;
     private final StringBuilder added = new StringBuilder();
     private final List<String> told = new ArrayList<>();
-    private String reason = "";
+    private String lastReason = "";
 
-    /// @param content the current content; empty if there is no file
-    OwnFile(Configuration conf, byte[] content) {
+    /// Begins with the present content, if there is any.
+    OwnFile(Configuration conf) throws IOException {
+        byte[] content =
+                conf.own().isPresent() ? Files.readAllBytes(conf.presentOwn()) : new byte[0];
         this.conf = conf;
         this.edit = new ConfEdit(conf.ownFile(), content);
     }
 
-    void put(Line line) {
-        Optional<ConfEntry> present = conf.own().flatMap(own -> own.find(line.key()));
-        String text = line.key() + " = " + ConfEdit.written(line.value());
+    /// Adds a line, unless the file has one for this key.
+    void add(String key, String value, String reason) {
+        put(key, value, reason, false);
+    }
+
+    /// Adds a line that an option requires, or replaces the one that is there.
+    void require(String key, String value, String reason) {
+        put(key, value, reason, true);
+    }
+
+    /// @param value without quotes
+    /// @param reason why the line is needed; empty if the reason of the line before applies
+    /// @param isAsked whether an option requires it
+    void put(String key, String value, String reason, boolean isAsked) {
+        Optional<ConfEntry> present = conf.own().flatMap(own -> own.find(key));
+        String written = ConfEdit.written(value);
         if (present.isEmpty()) {
-            if (!line.reason().isEmpty() && !line.reason().equals(reason)) {
-                added.append("\n# ").append(line.reason()).append('\n');
+            if (!reason.isEmpty() && !reason.equals(lastReason)) {
+                added.append("\n# ").append(reason).append('\n');
             }
-            added.append(text).append('\n');
-            reason = line.reason();
-        } else if (!present.get().value().equals(line.value())) {
-            String now = present.get().source() + ": " + line.key() + " = ";
-            if (line.isAsked()) {
-                edit.set(line.key(), line.value());
-                told.add(
-                        now + ConfEdit.written(line.value()) + " (changed, " + line.reason() + ")");
+            added.append(key + " = " + written + "\n");
+            lastReason = reason;
+        } else if (!present.get().value().equals(value)) {
+            String now = present.get().source() + ": " + key + " = ";
+            if (isAsked) {
+                edit.set(key, value);
+                told.add(now + written + " (changed, " + reason + ")");
             } else {
                 told.add(
                         now
                                 + ConfEdit.written(present.get().value())
                                 + " stays; setup would say "
-                                + ConfEdit.written(line.value()));
+                                + written);
             }
         }
     }

@@ -1,34 +1,19 @@
 package org.pgwatchdog.daemon.setup;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.bridge.conf.BridgeSettings.Commands;
 import org.pgwatchdog.bridge.conf.FormerDefaults;
+import org.pgwatchdog.bridge.conf.PgpoolConf;
+import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.daemon.wiring.PoolProgram;
 
 /// The lines that `/etc/pgwatchdog/pgwatchdog.conf` needs in addition to pgpool.conf.
-final class OwnLines {
+record OwnLines(Configuration conf, OwnFile own) {
     private static final String FAILBACK = "failback_command";
 
     private static final List<String> COMMANDS =
             List.of("failover_command", FAILBACK, Configuration.FOLLOW_PRIMARY);
-
-    /// The default directory of sockets: Debian's, or else that of the original sources.
-    private static final String SOCKETS =
-            Files.isDirectory(Path.of("/var/run/postgresql")) ? "/var/run/postgresql" : "/tmp";
-
-    private final Configuration conf;
-    private final List<Line> lines = new ArrayList<>();
-
-    OwnLines(Configuration conf) {
-        this.conf = conf;
-    }
-
-    List<Line> list() {
-        return List.copyOf(lines);
-    }
 
     /// The hosts of the cluster: those of `--nodes`, which are added to the file, or else the configured ones.
     List<String> nodes(List<String> asked) throws SetupRefusal {
@@ -42,7 +27,7 @@ final class OwnLines {
             }
             return configured;
         }
-        if (!configured.isEmpty() && conf.own().flatMap(own -> own.find("hostname0")).isEmpty()) {
+        if (!configured.isEmpty() && conf.ownValue("hostname0").isEmpty()) {
             throw new SetupRefusal(
                     conf.poolFile()
                             + " names the nodes already: "
@@ -56,14 +41,14 @@ final class OwnLines {
         String port = conf.text("port").orElse("9999");
         for (int id = 0; id < asked.size(); id++) {
             String host = asked.get(id);
-            add("hostname" + id, host, "node " + id + ", as --nodes says", true);
-            add("wd_port" + id, "9000", "", true);
-            add("pgpool_port" + id, port, "", true);
-            add("heartbeat_hostname" + id, host, "", true);
-            add("heartbeat_port" + id, "9694", "", true);
+            own.require("hostname" + id, host, "node " + id + ", as --nodes says");
+            own.require("wd_port" + id, "9000", "");
+            own.require("pgpool_port" + id, port, "");
+            own.require("heartbeat_hostname" + id, host, "");
+            own.require("heartbeat_port" + id, "9694", "");
         }
         for (int id = asked.size(); conf.text("hostname" + id).isPresent(); id++) {
-            add("hostname" + id, "", "--nodes has no node " + id + " any more", true);
+            own.require("hostname" + id, "", "--nodes has no node " + id + " any more");
         }
         return asked;
     }
@@ -73,9 +58,9 @@ final class OwnLines {
     void commands() throws SetupRefusal {
         for (String key : COMMANDS) {
             Optional<String> now = conf.poolValue(key).filter(command -> !command.isEmpty());
-            boolean isHook = now.filter(PoolChanges::isHook).isPresent();
+            boolean isHook = now.filter(Commands::isHook).isPresent();
             boolean isSet = now.isPresent() && !isHook;
-            boolean isKept = !isSet && conf.own().flatMap(own -> own.find(key)).isPresent();
+            boolean isKept = !isSet && conf.ownValue(key).isPresent();
             if (isKept || (now.isEmpty() && key.equals(Configuration.FOLLOW_PRIMARY))) {
                 continue;
             }
@@ -85,13 +70,12 @@ final class OwnLines {
             if (isHook && yours.isEmpty() && !key.equals(FAILBACK)) {
                 throw new SetupRefusal(unknown(key));
             }
-            add(
+            own.add(
                     key,
                     yours.orElse(""),
                     yours.isPresent()
                             ? "yours, from pgpool.conf: the leader runs it, once for the cluster"
-                            : "none; pgpool.conf has, or gets, pgwatchdog's hook there",
-                    false);
+                            : "none; pgpool.conf has, or gets, pgwatchdog's hook there");
         }
     }
 
@@ -110,30 +94,28 @@ final class OwnLines {
     /// Adds the lines that an old release's pgpool.conf requires.
     void release(SetupRequest request) {
         if (conf.isLegacy()) {
-            add("watchdog_protocol", "3", "the other nodes are watchdogs of 3.3 or 3.4", false);
+            own.add("watchdog_protocol", "3", "the other nodes are watchdogs of 3.3 or 3.4");
         } else if (conf.converted().isPresent()) {
             String passwords = conf.text("pool_passwd").orElse("pool_passwd");
-            add(
+            own.add(
                     "pool_passwd",
                     request.inHost(conf.poolFile().resolveSibling(passwords)),
-                    "where pgpool has it",
-                    false);
+                    "where pgpool has it");
         } else if (isNative() && PoolProgram.isOf42(request.root())) {
             // Or the rule for failovers would change with the leader.
             FormerDefaults.missingIn(conf.pool())
                     .forEach((key, value) ->
-                            add(
+                            own.add(
                                     key,
                                     value,
                                     "what a missing line means to the native watchdogs of 4.2;"
-                                            + " the default changed in 4.3",
-                                    false));
+                                            + " the default changed in 4.3"));
         }
     }
 
     /// Whether this node has been a native watchdog until now.
     private boolean isNative() {
-        return conf.poolValue("use_watchdog").filter(text -> !PoolChanges.isOff(text)).isPresent();
+        return conf.poolValue("use_watchdog").filter(text -> !PgpoolConf.isOff(text)).isPresent();
     }
 
     /// Adds the address of pgpool's PCP port, unless it is localhost.
@@ -144,51 +126,37 @@ final class OwnLines {
             return;
         }
         String first = addresses.get().replaceAll("[ ,].*", "");
-        String directory = conf.text("pcp_socket_dir").orElse(SOCKETS).replaceAll("[ ,].*", "");
-        add(
+        String sockets = StandardFiles.socketDirectory().toString();
+        String directory = conf.text("pcp_socket_dir").orElse(sockets).replaceAll("[ ,].*", "");
+        own.add(
                 "bridge_pcp_host",
                 first.isEmpty() ? directory : first,
-                "where the local pgpool's PCP listens",
-                false);
+                "where the local pgpool's PCP listens");
     }
 
     /// Adds a health check for managed mode, in which pgpool no longer checks the backends.
     void healthCheck() {
-        if (conf.own().flatMap(own -> own.find("health_check_period")).isPresent()) {
+        if (conf.ownValue("health_check_period").isPresent()) {
             return;
         }
         String period =
                 conf.poolValue("health_check_period")
                         .filter(text -> !text.matches("0+[a-z]*"))
                         .orElse("5");
-        add(
-                "health_check_period",
-                period,
-                "pgwatchdog checks the backends, pgpool does not",
-                false);
+        own.add("health_check_period", period, "pgwatchdog checks the backends, pgpool does not");
     }
 
     /// Adds the time limit for the leader's search for a primary. Pgpool's own limit becomes short
     /// ([PoolChanges]).
     void search() {
         String key = "search_primary_node_timeout";
-        if (conf.own().flatMap(own -> own.find(key)).isEmpty()) {
+        if (conf.ownValue(key).isEmpty()) {
             boolean isShortened =
-                    conf.poolValue("failover_command").filter(PoolChanges::isHook).isPresent();
-            add(
+                    conf.poolValue("failover_command").filter(Commands::isHook).isPresent();
+            own.add(
                     key,
                     (isShortened ? conf.replaced(key) : conf.poolValue(key)).orElse("300"),
-                    "the leader's search after a failover; pgpool's own is short",
-                    false);
+                    "the leader's search after a failover; pgpool's own is short");
         }
-    }
-
-    void add(Line line) {
-        lines.add(line);
-    }
-
-    /// @param reason empty if the reason of the line before applies
-    void add(String key, String value, String reason, boolean isAsked) {
-        lines.add(new Line(key, value, reason, isAsked));
     }
 }

@@ -1,13 +1,14 @@
 package org.pgwatchdog.daemon.setup;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.OptionalInt;
+import org.pgwatchdog.bridge.conf.ConfConversion;
+import org.pgwatchdog.bridge.conf.StandardFiles;
 
 /// The node of the cluster that this host is.
 ///
@@ -15,8 +16,6 @@ import java.util.OptionalInt;
 /// @param reason how the number was determined, for people
 /// @param isWritten whether the file `pgpool_node_id` already contains it
 record OwnNode(int id, String reason, boolean isWritten) {
-    static final String FILE = "pgpool_node_id";
-
     /// Determines the node, in this order: the command line option, the node's own settings in an old pgpool.conf, the
     /// file beside pgpool.conf, the host's name and addresses.
     static OwnNode find(OptionalInt asked, Configuration conf, List<String> nodes, Host host)
@@ -24,7 +23,7 @@ record OwnNode(int id, String reason, boolean isWritten) {
         if (conf.isLegacy()) {
             return new OwnNode(0, "as wd_hostname says", true);
         }
-        Path file = conf.readFile().resolveSibling(FILE);
+        Path file = conf.readFile().resolveSibling(StandardFiles.NODE_ID_FILE);
         OptionalInt written = written(file);
         if (asked.isPresent()) {
             boolean same = written.equals(asked);
@@ -45,7 +44,7 @@ record OwnNode(int id, String reason, boolean isWritten) {
             String node = nodes.get(id);
             if (isName(node, host.name())) {
                 found.add(new OwnNode(id, "this host is called " + host.name(), false));
-            } else if (isAddress(node, host)) {
+            } else if (host.networkOf(node).isPresent()) {
                 found.add(new OwnNode(id, "this host has the address of " + node, false));
             }
         }
@@ -55,7 +54,10 @@ record OwnNode(int id, String reason, boolean isWritten) {
                             ? "none of the nodes is this host, " + host.name()
                             : "several nodes are on this host";
             throw new SetupRefusal(
-                    wrong + ": " + numbered(nodes) + "; give --node-id N, this node's number");
+                    wrong
+                            + ": "
+                            + ConfConversion.numbered(nodes)
+                            + "; give --node-id N, this node's number");
         }
         return found.getFirst();
     }
@@ -68,7 +70,7 @@ record OwnNode(int id, String reason, boolean isWritten) {
                             + ", though "
                             + node.reason()
                             + "; the nodes are "
-                            + numbered(nodes));
+                            + ConfConversion.numbered(nodes));
         }
         return node;
     }
@@ -95,29 +97,6 @@ record OwnNode(int id, String reason, boolean isWritten) {
 
     private static boolean isName(String node, String name) {
         return node.equalsIgnoreCase(name)
-                || node.toLowerCase(java.util.Locale.ROOT)
-                        .startsWith(name.toLowerCase(java.util.Locale.ROOT) + ".");
-    }
-
-    /// Whether one of the name's addresses is on this host.
-    static boolean isAddress(String node, Host host) {
-        try {
-            for (InetAddress address : InetAddress.getAllByName(node)) {
-                if (host.has(address)) {
-                    return true;
-                }
-            }
-            return false;
-        } catch (UnknownHostException unknown) {
-            return false;
-        }
-    }
-
-    private static String numbered(List<String> nodes) {
-        List<String> texts = new ArrayList<>();
-        for (int id = 0; id < nodes.size(); id++) {
-            texts.add(id + " = " + nodes.get(id));
-        }
-        return String.join(", ", texts);
+                || node.toLowerCase(Locale.ROOT).startsWith(name.toLowerCase(Locale.ROOT) + ".");
     }
 }

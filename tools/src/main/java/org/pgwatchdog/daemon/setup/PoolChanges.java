@@ -6,11 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
+import org.pgwatchdog.bridge.conf.BridgeSettings.Commands;
 import org.pgwatchdog.bridge.conf.ConfEdit;
 import org.pgwatchdog.bridge.conf.OldRelease;
+import org.pgwatchdog.bridge.conf.PgpoolConf;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.control.HookEvent;
 import org.pgwatchdog.daemon.wiring.ServedAddresses;
@@ -29,13 +32,14 @@ final class PoolChanges {
     private final ConfEdit edit;
 
     /// @param more lines that it needs besides
-    PoolChanges(Configuration conf, WatchdogSettings settings, String program, List<Line> more)
+    PoolChanges(
+            Configuration conf, WatchdogSettings settings, String program, Map<String, String> more)
             throws IOException {
         BridgeSettings.Mode mode = settings.bridge().mode();
         this.conf = conf;
         this.edit = new ConfEdit(conf.poolFile(), Files.readAllBytes(conf.poolFile()));
-        more.forEach(line -> edit.set(line.key(), line.value()));
-        if (!value("use_watchdog").map(PoolChanges::isOff).orElse(true)) {
+        more.forEach(edit::set);
+        if (!value("use_watchdog").map(PgpoolConf::isOff).orElse(true)) {
             edit.set("use_watchdog", "off");
         }
         if (mode == BridgeSettings.Mode.MANAGED) {
@@ -44,7 +48,7 @@ final class PoolChanges {
             // Without the line it is on in 4.3.5 and 4.5.0, among others, whatever their sample
             // says.
             if (!value(ON_SHUTDOWN)
-                    .map(PoolChanges::isOff)
+                    .map(PgpoolConf::isOff)
                     .orElse(OldRelease.isOld(conf.original()))) {
                 edit.set(ON_SHUTDOWN, "off");
             }
@@ -62,37 +66,35 @@ final class PoolChanges {
             edit.set(SEARCH, "10");
         }
         for (HookEvent event : HookEvent.values()) {
-            String today = event.word() + "_command";
-            String key = conf.original().writtenName(today);
-            Optional<String> now = value(key).filter(command -> !command.isEmpty());
-            // With manage_replication the standbys stay attached while they turn to a new primary.
-            boolean isIdle =
-                    settings.replication().managed() && today.equals(Configuration.FOLLOW_PRIMARY);
-            switch (isIdle ? BridgeSettings.Mode.MANAGED : mode) {
-                case RELAY -> {
-                    // If this command is set, pgpool detaches all other standbys when there is a
-                    // new primary.
-                    boolean isWanted =
-                            now.isPresent()
-                                    || !today.equals(Configuration.FOLLOW_PRIMARY)
-                                    || conf.hasOwn(today);
-                    String line =
-                            now.filter(hook -> isSafeHook(hook) && isOf(program, hook))
-                                    .orElse(hook(event, program));
-                    if (runsInBackground(event, settings.bridge()) && !line.strip().endsWith("&")) {
-                        line += " &";
-                    }
-                    if (isWanted && !now.equals(Optional.of(line))) {
-                        edit.set(key, line);
-                    }
-                }
-                case MANAGED -> {
-                    if (now.isPresent()) {
-                        edit.set(key, "");
-                    }
-                }
-                case OFF -> {}
-            }
+            setCommand(event, settings, program);
+        }
+    }
+
+    /// Puts the hook in the place of one of pgpool's commands, or empties it where pgpool decides nothing.
+    private void setCommand(HookEvent event, WatchdogSettings settings, String program) {
+        BridgeSettings.Mode mode = settings.bridge().mode();
+        String today = event.word() + "_command";
+        String key = conf.original().writtenName(today);
+        boolean isFollow = today.equals(Configuration.FOLLOW_PRIMARY);
+        Optional<String> now = value(key).filter(command -> !command.isEmpty());
+        // With manage_replication the standbys stay attached while they turn to a new primary.
+        if (mode == BridgeSettings.Mode.MANAGED || (isFollow && settings.replication().managed())) {
+            now.ifPresent(_ -> edit.set(key, ""));
+            return;
+        }
+        // If this command is set, pgpool detaches all other standbys when there is a new primary.
+        boolean isWanted =
+                now.isPresent()
+                        || !isFollow
+                        || conf.ownValue(today).filter(command -> !command.isEmpty()).isPresent();
+        String line =
+                now.filter(hook -> isSafeHook(hook) && isOf(program, hook))
+                        .orElse(hook(event, program));
+        if (runsInBackground(event, settings.bridge()) && !line.strip().endsWith("&")) {
+            line += " &";
+        }
+        if (mode == BridgeSettings.Mode.RELAY && isWanted && !now.equals(Optional.of(line))) {
+            edit.set(key, line);
         }
     }
 
@@ -138,21 +140,15 @@ final class PoolChanges {
     static Optional<String> pcpLine(Path pcpConf, PcpLogin login) throws IOException {
         String line = login.userLine();
         boolean isThere =
-                Files.exists(pcpConf)
-                        && new String(Files.readAllBytes(pcpConf), StandardCharsets.ISO_8859_1)
-                                .lines()
-                                .anyMatch(one -> one.strip().equals(line));
+                FileChange.read(pcpConf).lines().anyMatch(one -> one.strip().equals(line));
         return isThere ? Optional.empty() : Optional.of(line);
     }
 
     /// `pcpConf` with this line in the place of the login of an earlier setup, if it has one: pgpool takes the first.
     static FileChange withLine(Path pcpConf, String line, Path like) throws IOException {
-        String text =
-                Files.exists(pcpConf)
-                        ? new String(Files.readAllBytes(pcpConf), StandardCharsets.ISO_8859_1)
-                        : "";
         String others =
-                text.lines()
+                FileChange.read(pcpConf)
+                        .lines()
                         .filter(one -> !one.strip().startsWith(PcpLogin.USER + ":"))
                         .map(one -> one + "\n")
                         .collect(Collectors.joining());
@@ -163,13 +159,8 @@ final class PoolChanges {
                 true);
     }
 
-    /// Whether a command in pgpool.conf calls pgwatchdog's hook.
-    static boolean isHook(String command) {
-        return command.matches(".*pgwatchdog['\"]?\\s+notify\\b.*");
-    }
-
     private static boolean isSafeHook(String command) {
-        return isHook(command) && !HookEvent.mayCrashPgpool(command);
+        return Commands.isHook(command) && !HookEvent.mayCrashPgpool(command);
     }
 
     /// Whether the hook calls this program, and not one of an archive in `/opt`, which goes when a package takes its place.
@@ -192,9 +183,5 @@ final class PoolChanges {
                 + event.word()
                 + " "
                 + HookEvent.PLACEHOLDERS.replace('\n', ' ');
-    }
-
-    static boolean isOff(String text) {
-        return text.matches("(?i)off?|f(a(l(se?)?)?)?|no?|0");
     }
 }

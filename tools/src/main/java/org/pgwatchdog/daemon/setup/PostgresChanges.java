@@ -112,11 +112,7 @@ final class PostgresChanges {
         ServiceUser user =
                 ServiceUser.ofThisHost()
                         .orElse(new ServiceUser(Files.getOwner(poolFile).getName()));
-        Files.setOwner(
-                file,
-                file.getFileSystem()
-                        .getUserPrincipalLookupService()
-                        .lookupPrincipalByName(user.name()));
+        FileChange.giveTo(user.name(), file);
         Files.setPosixFilePermissions(file, rights);
         return "changed: only " + user.name() + " may read " + file;
     }
@@ -270,7 +266,7 @@ final class PostgresChanges {
     /// A file with these lines at its end, unless it has them.
     private static FileChange appended(Path file, List<String> lines, Path like)
             throws IOException {
-        String text = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+        String text = FileChange.read(file);
         String added =
                 lines.stream()
                         .map(line ->

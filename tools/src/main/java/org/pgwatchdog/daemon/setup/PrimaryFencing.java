@@ -1,13 +1,14 @@
 package org.pgwatchdog.daemon.setup;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.daemon.placement.LocalServers;
 import org.pgwatchdog.daemon.service.FenceDropIn;
 import org.pgwatchdog.daemon.service.PostgresUnit;
@@ -23,20 +24,14 @@ record PrimaryFencing(Configuration conf, Host host, SetupRequest request, List<
     /// With two, the loss of one node would take the database of the other.
     private static final int NODES_MIN = 3;
 
-    /// The service's `StateDirectory=`. After the archive was unpacked it is not there before the first start.
-    private static final Path STATE_OF_SERVICE = Path.of("/var/lib/pgwatchdog");
-
     private static final int VERSION_MIN = 12;
-    private static final int BACKENDS_MAX = 128;
 
     /// Adds the line, unless the operator has decided already.
-    void line(OwnLines lines, int nodes) {
+    void addTo(OwnFile own, int nodes) {
         // manage_replication includes it.
         if (conf.value(KEY).isPresent()
                 || request.replication().wanted()
-                || conf.text("manage_replication")
-                        .filter(text -> !PoolChanges.isOff(text))
-                        .isPresent()
+                || conf.managesReplication()
                 || !hasPrimary()
                 || !host.startsServices()) {
             return;
@@ -53,11 +48,10 @@ record PrimaryFencing(Configuration conf, Host host, SetupRequest request, List<
                             + obstacle.get());
             return;
         }
-        lines.add(
+        own.add(
                 KEY,
                 "on",
-                "the PostgreSQL of this host writes only while the cluster's majority lets it",
-                false);
+                "the PostgreSQL of this host writes only while the cluster's majority lets it");
     }
 
     private boolean hasPrimary() {
@@ -70,16 +64,12 @@ record PrimaryFencing(Configuration conf, Host host, SetupRequest request, List<
 
     /// The data directory of the backend that runs on this host. It may not be filled yet: a new standby gets it last.
     private Optional<Path> dataHere() {
-        for (int id = 0; id < BACKENDS_MAX; id++) {
-            Optional<String> name = conf.text("backend_hostname" + id);
+        for (int id = 0; id < BackendStatuses.BACKENDS_MAX; id++) {
             Optional<Path> data =
                     conf.text("backend_data_directory" + id)
                             .filter(text -> text.startsWith("/"))
                             .map(Path::of);
-            boolean here =
-                    name.filter(text -> text.startsWith("/") || OwnNode.isAddress(text, host))
-                            .isPresent();
-            if (here && data.filter(this::isPlaceOfServers).isPresent()) {
+            if (conf.isBackendOn(host, id) && data.filter(this::isPlaceOfServers).isPresent()) {
                 return data;
             }
         }
@@ -124,8 +114,10 @@ record PrimaryFencing(Configuration conf, Host host, SetupRequest request, List<
         if (!settings.bridge().primaryFencing() || !host.startsServices()) {
             return changes;
         }
-        boolean isNamed = conf.text("state_dir").filter(text -> !text.isEmpty()).isPresent();
-        Path state = isNamed ? settings.control().stateDirectory() : STATE_OF_SERVICE;
+        Path state =
+                conf.text("state_dir").isPresent()
+                        ? settings.control().stateDirectory()
+                        : Path.of(StandardFiles.STATE_DIRECTORY);
         for (PrimaryFence.Server server : LocalServers.of(settings)) {
             Path data = server.dataDirectory();
             Optional<String> unit = PostgresUnit.of(request.root(), data);
@@ -137,12 +129,8 @@ record PrimaryFencing(Configuration conf, Host host, SetupRequest request, List<
                 continue;
             }
             FenceDropIn dropIn = new FenceDropIn(unit.get(), state, data);
-            changes.add(
-                    new FileChange(
-                            request.root().resolve(dropIn.file()),
-                            dropIn.text().getBytes(StandardCharsets.UTF_8),
-                            new FileChange.Access.Open(),
-                            false));
+            Path file = request.root().resolve(dropIn.file());
+            changes.add(FileChange.of(file, dropIn.text(), new FileChange.Access.Open()));
         }
         return changes;
     }

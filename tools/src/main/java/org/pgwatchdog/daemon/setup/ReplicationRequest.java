@@ -7,7 +7,4 @@ import java.util.Optional;
 /// @param wanted whether the command line asks for it; the configuration may have it already
 /// @param editsPostgres whether to give PostgreSQL what it lacks
 /// @param primary of a new cluster: the node whose database the others copy
-public record ReplicationRequest(boolean wanted, boolean editsPostgres, Optional<String> primary) {
-    public static final ReplicationRequest NONE =
-            new ReplicationRequest(false, false, Optional.empty());
-}
+public record ReplicationRequest(boolean wanted, boolean editsPostgres, Optional<String> primary) {}

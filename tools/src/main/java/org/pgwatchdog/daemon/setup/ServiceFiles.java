@@ -1,7 +1,6 @@
 package org.pgwatchdog.daemon.setup;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -69,7 +68,6 @@ record ServiceFiles(SetupRequest request, Path poolFile, Path poolsOwn, String u
     }
 
     private static FileChange open(Path file, String text) {
-        return new FileChange(
-                file, text.getBytes(StandardCharsets.UTF_8), new FileChange.Access.Open(), false);
+        return FileChange.of(file, text, new FileChange.Access.Open());
     }
 }

@@ -6,11 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.NeededFiles;
 import org.pgwatchdog.bridge.conf.SettingsResult;
+import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.daemon.setup.FileChange.Access;
@@ -47,7 +49,8 @@ public final class Setup {
     }
 
     private SetupPlan plan() throws SetupRefusal, IOException {
-        OwnLines lines = new OwnLines(conf);
+        OwnFile own = new OwnFile(conf);
+        OwnLines lines = new OwnLines(conf, own);
         List<String> nodes = lines.nodes(request.nodes());
         OwnNode node = OwnNode.find(request.nodeId(), conf, nodes, host);
         report.add("pgpool: " + conf.poolFile() + pool.map(Setup::shown).orElse(", not running"));
@@ -61,28 +64,26 @@ public final class Setup {
                         + " ("
                         + node.reason()
                         + ")");
-        new VipLines(conf, host, notes)
-                .lines(request.vip(), nodes.get(node.id()))
-                .forEach(lines::add);
-        key(lines);
+        new VipLines(conf, host, notes).addTo(own, request.vip(), nodes.get(node.id()));
+        key(own);
         lines.release(request);
         conf.converted().ifPresent(this::convert);
         lines.commands();
-        new WitnessLines(conf, request, notes).add(lines);
+        new WitnessLines(conf, request, notes).addTo(own);
         ReplicationLines replication = new ReplicationLines(conf, host, request);
-        replication.addTo(lines, nodes);
+        replication.addTo(own, nodes);
         PrimaryFencing fencing = new PrimaryFencing(conf, host, request, notes);
-        fencing.line(lines, nodes.size());
-        PcpLogin login = PcpLogin.in(directory.resolve("pcppass"));
+        fencing.addTo(own, nodes.size());
         boolean isLoginOurs =
-                conf.text("bridge_pcp_user").filter(user -> !user.equals(PcpLogin.USER)).isEmpty();
-        if (isLoginOurs) {
-            lines.add(
+                conf.text("bridge_pcp_user").orElse(PcpLogin.USER).equals(PcpLogin.USER);
+        Optional<PcpLogin> login =
+                Optional.of(PcpLogin.in(directory.resolve("pcppass"))).filter(_ -> isLoginOurs);
+        if (login.isPresent()) {
+            own.add(
                     "bridge_pcp_user",
                     PcpLogin.USER,
-                    "how pgwatchdog tells the local pgpool what the cluster decided",
-                    false);
-            lines.add("bridge_pcp_passfile", request.inHost(login.passfile()), "", false);
+                    "how pgwatchdog tells the local pgpool what the cluster decided");
+            own.add("bridge_pcp_passfile", request.inHost(login.get().passfile()), "");
             lines.pcpHost();
         }
         switch (replication.mode()) {
@@ -93,7 +94,7 @@ public final class Setup {
             case "relay" -> lines.search();
             default -> {}
         }
-        ownFiles(lines, node, isLoginOurs ? Optional.of(login) : Optional.empty());
+        ownFiles(own, node, login);
         SettingsResult.Loaded result =
                 new Trial(conf, files, request).check(node.id(), replication.forPool());
         if (request.root().equals(Path.of("/"))) {
@@ -101,10 +102,7 @@ public final class Setup {
         }
         fence(fencing.files(result.settings()));
         report.add("");
-        poolFiles(
-                result.settings(),
-                isLoginOurs ? Optional.of(login) : Optional.empty(),
-                replication.forPool());
+        poolFiles(result.settings(), login, replication.forPool());
         return finish(
                 result,
                 "the configuration of node " + node.id() + " of " + nodes.size() + " is usable");
@@ -163,8 +161,7 @@ public final class Setup {
                 pool.map(running -> new ServiceUser(running.user()))
                         .or(ServiceUser::ofThisHost)
                         .orElseGet(() -> new ServiceUser(ServiceFiles.PACKAGED_USER));
-        List<String> closed =
-                service.unreadable(needed).stream().map(ServiceUser.Unreadable::toString).toList();
+        List<ServiceUser.Unreadable> closed = service.unreadable(needed);
         if (!closed.isEmpty()) {
             throw new SetupRefusal(closed);
         }
@@ -198,21 +195,16 @@ public final class Setup {
     }
 
     /// Writes the key of `--authkey` into its own file, so that the rest of the configuration contains no secret.
-    private void key(OwnLines lines) throws SetupRefusal {
+    private void key(OwnFile own) throws SetupRefusal {
         Path file = directory.resolve("authkey");
         if (request.key().filter(String::isBlank).isPresent()) {
             throw new SetupRefusal("the key of --authkey is empty");
         }
         if (request.key().isPresent()) {
-            files.add(
-                    new FileChange(
-                            file,
-                            (request.key().get() + "\n").getBytes(StandardCharsets.UTF_8),
-                            secret(),
-                            false));
+            files.add(FileChange.of(file, request.key().get() + "\n", secret()));
         }
         if (request.key().isPresent() || Files.exists(file)) {
-            lines.add(
+            own.put(
                     "wd_authkey",
                     "file:" + request.inHost(file),
                     "the key of --authkey, the same on all nodes",
@@ -224,13 +216,9 @@ public final class Setup {
         }
     }
 
-    private void ownFiles(OwnLines lines, OwnNode node, Optional<PcpLogin> login)
-            throws IOException {
+    private void ownFiles(OwnFile own, OwnNode node, Optional<PcpLogin> login) throws IOException {
         Path written = conf.presentOwn();
         boolean isMoved = !written.equals(conf.ownFile());
-        byte[] present = conf.own().isPresent() ? Files.readAllBytes(written) : new byte[0];
-        OwnFile own = new OwnFile(conf, present);
-        lines.list().forEach(own::put);
         if (own.isChanged() || isMoved) {
             files.add(
                     new FileChange(
@@ -254,25 +242,17 @@ public final class Setup {
                 .forEach(line -> report.add("  " + line));
         report.addAll(own.told());
         if (login.filter(PcpLogin::isNew).isPresent()) {
-            files.add(
-                    new FileChange(
-                            login.get().passfile(),
-                            login.get().passfileText().getBytes(StandardCharsets.UTF_8),
-                            secret(),
-                            false));
+            files.add(FileChange.of(login.get().passfile(), login.get().passfileText(), secret()));
         }
         if (!node.isWritten()) {
-            files.add(
-                    new FileChange(
-                            conf.readFile().resolveSibling(OwnNode.FILE),
-                            (node.id() + "\n").getBytes(StandardCharsets.UTF_8),
-                            new Access.Open(),
-                            false));
+            Path file = conf.readFile().resolveSibling(StandardFiles.NODE_ID_FILE);
+            files.add(FileChange.of(file, node.id() + "\n", new Access.Open()));
         }
         files.addAll(new ServiceFiles(request, conf.readFile(), conf.poolFile(), user()).changes());
     }
 
-    private void poolFiles(WatchdogSettings settings, Optional<PcpLogin> login, List<Line> more)
+    private void poolFiles(
+            WatchdogSettings settings, Optional<PcpLogin> login, Map<String, String> more)
             throws SetupRefusal, IOException {
         PoolChanges changes = new PoolChanges(conf, settings, host.program(), more);
         WatchdogSettings.Vip vip = settings.vip();

@@ -6,35 +6,17 @@ import java.util.List;
 import java.util.Optional;
 
 /// The findings of `setup` and the files that it will write. Nothing is written before [#write].
-public final class SetupPlan {
-    private final List<String> report;
-    private final List<FileChange> files;
-    private final List<Action> actions;
-    private final String next;
-
+///
+/// @param report the findings, and each line to write with its reason
+/// @param next the next command for the operator
+public record SetupPlan(
+        List<String> report, List<FileChange> files, List<Action> actions, String next) {
     /// Something to do when the files are written.
     interface Action {
         /// Does it.
         ///
         /// @return a line that says what was done; may be empty
         String run() throws IOException;
-    }
-
-    SetupPlan(List<String> report, List<FileChange> files, List<Action> actions, String next) {
-        this.actions = List.copyOf(actions);
-        this.report = List.copyOf(report);
-        this.files = List.copyOf(files);
-        this.next = next;
-    }
-
-    /// The findings, and each line to write with its reason.
-    public List<String> report() {
-        return report;
-    }
-
-    /// The next command for the operator.
-    public String next() {
-        return next;
     }
 
     /// Writes all files, then does the rest.

@@ -9,9 +9,9 @@ public final class SetupRefusal extends Exception {
     private final transient List<String> lines;
 
     /// @param lines the problem and the remedy, at least one line
-    SetupRefusal(List<String> lines) {
-        super(lines.getFirst());
-        this.lines = List.copyOf(lines);
+    SetupRefusal(List<?> lines) {
+        super(lines.getFirst().toString());
+        this.lines = lines.stream().map(Object::toString).toList();
     }
 
     SetupRefusal(String line) {

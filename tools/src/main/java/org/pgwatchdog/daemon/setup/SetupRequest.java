@@ -26,26 +26,6 @@ public record SetupRequest(
         boolean editsPool,
         ReplicationRequest replication,
         Optional<String> witnessStore) {
-    /// Options that say nothing of replication or a witness store.
-    public SetupRequest(
-            Path root,
-            Optional<Path> poolConf,
-            List<String> nodes,
-            Optional<String> vip,
-            Optional<String> key,
-            OptionalInt nodeId,
-            boolean editsPool) {
-        this(
-                root,
-                poolConf,
-                nodes,
-                vip,
-                key,
-                nodeId,
-                editsPool,
-                ReplicationRequest.NONE,
-                Optional.empty());
-    }
 
     /// The path on the host of a file below [#root].
     String inHost(Path file) {

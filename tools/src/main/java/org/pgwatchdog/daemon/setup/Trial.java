@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +28,8 @@ final class Trial {
     /// The result that `check-config` will have.
     ///
     /// @param forPool lines that pgpool.conf will have
-    SettingsResult.Loaded check(int nodeId, List<Line> forPool) throws SetupRefusal, IOException {
+    SettingsResult.Loaded check(int nodeId, Map<String, String> forPool)
+            throws SetupRefusal, IOException {
         Path directory = Files.createTempDirectory("pgwatchdog-setup");
         try {
             copy(directory);
@@ -42,9 +42,12 @@ final class Trial {
             copies.add(planned);
             Files.write(
                     planned,
-                    forPool.stream()
+                    forPool.entrySet().stream()
                             .map(line ->
-                                    line.key() + " = '" + line.value().replace("'", "''") + "'")
+                                    line.getKey()
+                                            + " = '"
+                                            + line.getValue().replace("'", "''")
+                                            + "'")
                             .toList());
             return switch (WatchdogSettings.load(
                     forPool.isEmpty() ? List.of(pool, own) : List.of(pool, planned, own),
@@ -86,12 +89,8 @@ final class Trial {
             Path copy = directory.resolve(one.getKey().getFileName());
             copies.add(copy);
             String text = new String(one.getValue(), StandardCharsets.ISO_8859_1);
-            Files.createFile(
-                    copy,
-                    PosixFilePermissions.asFileAttribute(
-                            PosixFilePermissions.fromString("rw-------")));
             Files.write(
-                    copy,
+                    FileChange.createPrivate(copy),
                     text.replace(
                                     "file:" + request.inHost(conf.ownDirectory()) + "/",
                                     "file:" + directory + "/")

@@ -2,8 +2,6 @@ package org.pgwatchdog.daemon.setup;
 
 import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -12,33 +10,21 @@ import org.pgwatchdog.daemon.setup.Host.Network;
 
 /// Determines how the virtual IP is raised and on which device. Working commands are kept. If there are none, or only
 /// pgpool's sample commands for a device that this host does not have, pgwatchdog raises the address itself.
-final class VipLines {
+record VipLines(Configuration conf, Host host, List<String> notes) {
     private static final Pattern DEVICE = Pattern.compile("\\bdev\\s+([^\\s:]+)");
 
-    private final Configuration conf;
-    private final Host host;
-    private final List<String> notes;
-
-    VipLines(Configuration conf, Host host, List<String> notes) {
-        this.conf = conf;
-        this.host = host;
-        this.notes = notes;
-    }
-
-    /// The lines for the address of `--vip`, or else of the configuration.
-    List<Line> lines(Optional<String> asked, String ownNode) throws SetupRefusal {
-        List<Line> lines = new ArrayList<>();
-        asked.ifPresent(vip ->
-                lines.add(new Line("delegate_ip", vip, "the virtual IP, as --vip says", true)));
+    /// Adds the lines for the address of `--vip`, or else of the configuration.
+    void addTo(OwnFile own, Optional<String> asked, String ownNode) throws SetupRefusal {
+        asked.ifPresent(vip -> own.require("delegate_ip", vip, "the virtual IP, as --vip says"));
         Optional<String> vip = asked.or(() -> conf.text("delegate_ip"));
         if (vip.isEmpty()) {
             notes.add(
                     "there is no virtual IP: clients have to find the leader by themselves; --vip"
                             + " ADDRESS sets one");
-            return lines;
+            return;
         }
         if (conf.value("vip_method").isPresent() || hasWorkingCommands()) {
-            return lines;
+            return;
         }
         InetAddress address = address(vip.get());
         Optional<Network> network =
@@ -54,34 +40,27 @@ final class VipLines {
                             + " is in no network of this host: neighbours find it only if a router sends"
                             + " it here");
         }
-        String device = network.or(() -> ownNetwork(ownNode)).map(Network::device).orElse("lo");
-        lines.add(
-                new Line(
-                        "vip_method",
-                        "address",
-                        "pgwatchdog holds the address itself: no command, no sudo",
-                        false));
-        lines.add(
-                new Line(
-                        "vip_interface",
-                        device,
-                        network.isPresent()
-                                ? "the device in the network of " + vip.get()
-                                : "the device with this node's own address",
-                        false));
+        String device = network.or(() -> host.networkOf(ownNode)).map(Network::device).orElse("lo");
+        own.add(
+                "vip_method",
+                "address",
+                "pgwatchdog holds the address itself: no command, no sudo");
+        own.add(
+                "vip_interface",
+                device,
+                network.isPresent()
+                        ? "the device in the network of " + vip.get()
+                        : "the device with this node's own address");
         // The AWS methods, which these lines give way to, do not go with it.
         if (!host.startsServices()
                 && !host.isOnEc2()
                 && host.hasTunnels()
                 && address instanceof Inet4Address) {
-            lines.add(
-                    new Line(
-                            "vip_bound_to_process",
-                            "on",
-                            "the address goes with the container, however that ends",
-                            false));
+            own.add(
+                    "vip_bound_to_process",
+                    "on",
+                    "the address goes with the container, however that ends");
         }
-        return lines;
     }
 
     private boolean hasWorkingCommands() {
@@ -92,15 +71,6 @@ final class VipLines {
         Matcher device = DEVICE.matcher(up.get());
         return !device.find()
                 || host.networks().stream().anyMatch(one -> one.device().equals(device.group(1)));
-    }
-
-    private Optional<Network> ownNetwork(String node) {
-        try {
-            List<InetAddress> own = List.of(InetAddress.getAllByName(node));
-            return host.networks().stream().filter(one -> own.contains(one.address())).findFirst();
-        } catch (UnknownHostException unknown) {
-            return Optional.empty();
-        }
     }
 
     private static InetAddress address(String text) throws SetupRefusal {

@@ -17,17 +17,17 @@ record WitnessLines(Configuration conf, SetupRequest request, List<String> notes
                 .isPresent();
     }
 
-    void add(OwnLines lines) {
+    void addTo(OwnFile own) {
         if (request.witnessStore().isEmpty()) {
             return;
         }
         String store = request.witnessStore().get();
-        lines.add(WitnessSettings.KEY, store, "the third vote, as --witness says", true);
+        own.require(WitnessSettings.KEY, store, "the third vote, as --witness says");
         if (store.isEmpty()) {
             return;
         }
         if (conf.text(HALF_VOTES).isPresent()) {
-            lines.add(HALF_VOTES, "off", "the witness store takes their place", true);
+            own.require(HALF_VOTES, "off", "the witness store takes their place");
         }
         notes.add(
                 "the witness store counts once both nodes run with it; pgwatchdog doctor tries it"

@@ -7,7 +7,6 @@ import org.pgwatchdog.core.model.NodeAddress;
 
 /// The parameter names that the operator used, those of 3.4 or of 4.x, with the node numbers from the file.
 final class WrittenNames {
-
     private final PgpoolConf conf;
     private final WatchdogSettings settings;
 
