@@ -44,7 +44,7 @@ final class PostgresChanges {
         if (!settings.replication().managed()) {
             return;
         }
-        password(request.editsPool(), poolFile);
+        password(request, poolFile);
         Map<Integer, LocalServer> servers =
                 request.root().equals(Path.of("/"))
                         ? ReplicationWiring.serversOf(settings)
@@ -81,12 +81,12 @@ final class PostgresChanges {
     }
 
     /// All hosts make the same password of the cluster's key, so that nobody has to carry one around.
-    private void password(boolean editsPool, Path poolFile) throws IOException {
+    private void password(SetupRequest setup, Path poolFile) throws IOException {
         Credential known = plan.password().resolve(plan.user());
         if (known instanceof Credential.Clear(String clear)) {
             password = clear;
         }
-        Optional<Path> file = settings.bridge().passwordFile();
+        Optional<Path> file = settings.bridge().passwordFile().map(setup::onDisk);
         if (!(known instanceof Credential.None)
                 || !plan.user().equals(OWN_USER)
                 || file.isEmpty()) {
@@ -95,7 +95,7 @@ final class PostgresChanges {
         password = settings.auth().authentication().digest("password of " + OWN_USER);
         report.add("for pgpool's own " + file.get() + ":");
         report.add("  " + OWN_USER + ":TEXT...   # a password that each host makes of wd_authkey");
-        if (editsPool) {
+        if (setup.editsPool()) {
             files.add(appended(file.get(), List.of(OWN_USER + ":TEXT" + password), poolFile));
             actions.add(() -> closeToOthers(file.get(), poolFile));
         } else {

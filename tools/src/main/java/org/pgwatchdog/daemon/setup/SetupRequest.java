@@ -31,4 +31,9 @@ public record SetupRequest(
     String inHost(Path file) {
         return file.startsWith(root) ? "/" + root.relativize(file) : file.toString();
     }
+
+    /// The path below [#root] of a file of the host, unless it is there already.
+    Path onDisk(Path file) {
+        return file.startsWith(root) ? file : root.resolve(file.toString().substring(1));
+    }
 }

@@ -478,6 +478,17 @@ class SetupCommandTest {
                 .hasSize(written ? 2 : 0);
     }
 
+    @Test
+    void passwordFileOfAnImageIsWrittenBelowItsRoot(@TempDir Path outside) throws IOException {
+        Path passwords = outside.resolve("pool_passwd");
+        Files.writeString(pool, WATCHDOG + BACKEND + "pool_passwd = '" + passwords + "'\n");
+
+        assertThat(execute("--edit-pgpool", "--manage-replication")).as("%s", err).isZero();
+
+        assertThat(passwords).doesNotExist();
+        assertThat(Path.of(root + passwords.toString())).content().startsWith("pgwatchdog:TEXT");
+    }
+
     /// Whatever the modes were meanwhile, the packages name the file from before pgwatchdog.
     @Test
     void removalSaysHowToGoBack() throws Exception {
