@@ -66,7 +66,7 @@ record PoolSection(ConfigValues configValues) {
         addOldKeys(settings, nodes.get(local.value()));
         return new PoolConfig(
                 settings,
-                backends.stream().map(backend -> healthCheck(backend.id())).toList(),
+                backends.stream().map(backend -> healthCheck(backend.healthCheck())).toList(),
                 backends.stream()
                         .map(backend -> new PoolConfig.Backend(backend.host(), backend.port()))
                         .toList(),
@@ -76,13 +76,13 @@ record PoolSection(ConfigValues configValues) {
                         .toList());
     }
 
-    private PoolConfig.HealthCheck healthCheck(int backend) {
+    private static PoolConfig.HealthCheck healthCheck(BridgeSettings.HealthCheck check) {
         return new PoolConfig.HealthCheck(
-                seconds(configValues.time("health_check_timeout" + backend)),
-                seconds(configValues.time("health_check_period" + backend)),
-                configValues.whole("health_check_max_retries" + backend),
-                seconds(configValues.time("health_check_retry_delay" + backend)),
-                (int) configValues.time("connect_timeout" + backend).toMillis());
+                seconds(check.timeout()),
+                seconds(check.period()),
+                check.maxRetries(),
+                seconds(check.retryDelay()),
+                (int) check.connectTimeout().toMillis());
     }
 
     private int scalar(String key) {
