@@ -187,7 +187,10 @@ final class ConfText {
 
     private static Optional<ConfLine.Setting> parsed(String line) {
         try {
-            return ConfLine.parse(line.startsWith("\u00ef\u00bb\u00bf") ? line.substring(3) : line);
+            // Blanks take the place of a byte-order mark, so that the positions are those of the
+            // line.
+            boolean isMarked = line.startsWith("\u00ef\u00bb\u00bf");
+            return ConfLine.parse(isMarked ? "   " + line.substring(3) : line);
         } catch (ConfLine.SyntaxError _) {
             return Optional.empty();
         }

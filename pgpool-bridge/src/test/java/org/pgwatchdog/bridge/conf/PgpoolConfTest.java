@@ -114,6 +114,17 @@ class PgpoolConfTest {
     }
 
     @Test
+    void editOfTheFirstLineKeepsItsByteOrderMark() {
+        byte[] content = "\ufeffuse_watchdog = on\n".getBytes(StandardCharsets.UTF_8);
+        ConfEdit edit = new ConfEdit(Path.of("pgpool.conf"), content);
+
+        edit.set("use_watchdog", "off");
+
+        assertThat(new String(edit.content(), StandardCharsets.UTF_8))
+                .isEqualTo("\ufeffuse_watchdog = off\n");
+    }
+
+    @Test
     void lastOfSeveralSettingsAndOfSeveralFilesWins() throws IOException {
         Path first = ConfFiles.write(directory, "a.conf", "x = 1\nx = 2\ny = 1\n");
         Path second = ConfFiles.write(directory, "b.conf", "\nX = 3\n");
