@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.core.common.CoreNode;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.message.PauseMark;
@@ -27,7 +28,7 @@ import org.pgwatchdog.core.rules.SafetyRules;
 
 /// Everything that one node knows about the cluster (native `g_cluster` without the sockets). Holds all other objects
 /// of this package.
-public final class Cluster {
+public final class Cluster implements CoreNode {
     private WatchdogConfig config;
     private final Outbox out = new Outbox();
     private final LocalNode local = new LocalNode();
@@ -107,6 +108,7 @@ public final class Cluster {
         }
     }
 
+    @Override
     public MonotonicTime now() {
         return now;
     }
@@ -120,6 +122,7 @@ public final class Cluster {
         resetVoteLifetime();
     }
 
+    @Override
     public Outbox out() {
         return out;
     }

@@ -2,17 +2,18 @@ package org.pgwatchdog.core.cluster;
 
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.core.common.EscalationSteps;
+import org.pgwatchdog.core.common.AddressMachine;
+import org.pgwatchdog.core.common.CoreNode;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.model.ClusterSnapshot.VipPhase;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 
-/// Raises and drops the VIP (protocol v4, chapter 11; native `start_escalated_node`, `resign_from_escalated_node`). A
-/// state machine of its own, so that the node never waits for the driver. Dropping starts at once, whatever else is
-/// going on. Raising waits for a running drop, but at most for the configured patience.
-public final class Escalation {
+/// Raises and drops the VIP (protocol v4, chapter 11; native `start_escalated_node`, `resign_from_escalated_node`).
+/// Dropping starts at once, whatever else is going on. Raising waits for a running drop, but at most for the configured
+/// patience.
+public final class Escalation extends AddressMachine {
     /// How often the pause after a failed escalation doubles, once with each round of attempts in vain: up to 8 s.
     private static final int DOUBLINGS_MAX = 3;
 
@@ -25,10 +26,7 @@ public final class Escalation {
     private static final Duration NEIGHBOURS_PATIENCE = Duration.ofMillis(100);
 
     private final Cluster cluster;
-    private VipPhase phase = VipPhase.IDLE;
-    private boolean wanted;
-    private long ticket;
-    private int attempts;
+
     private int roundsInVain;
     private boolean toldThatNobodyCan;
     private long preparations;
@@ -47,10 +45,23 @@ public final class Escalation {
     /// True while the VIP is here that the last process has left, and nothing drops it if this process is killed.
     private boolean unguarded;
 
-    private MonotonicTime deadline = MonotonicTime.NEVER;
-
     Escalation(Cluster cluster) {
         this.cluster = cluster;
+    }
+
+    @Override
+    protected CoreNode node() {
+        return cluster;
+    }
+
+    @Override
+    protected Duration patience() {
+        return cluster.config().escalationPatience();
+    }
+
+    @Override
+    protected void beforeRaise() {
+        cluster.lease().tellDriverAgain();
     }
 
     /// Whether this node wants the VIP up. Native nodes announce it as `Escalated`.
@@ -58,23 +69,14 @@ public final class Escalation {
         return wanted;
     }
 
-    public VipPhase phase() {
-        return phase;
-    }
-
     /// Whether no change of the VIP is in progress. Also true while a drop is overdue or has failed
-    /// [EscalationSteps#ATTEMPTS_MAX] times, because a process that ends must not wait for ever.
+    /// [#ATTEMPTS_MAX] times, because a process that ends must not wait for ever.
     public boolean isSettled() {
-        return switch (phase) {
+        return switch (phase()) {
             case IDLE, ESCALATED -> true;
-            case DEESCALATING ->
-                    overdue || (betweenAttempts && attempts >= EscalationSteps.ATTEMPTS_MAX);
+            case DEESCALATING -> overdue || (betweenAttempts && attempts >= ATTEMPTS_MAX);
             case ESCALATING, FAILED -> false;
         };
-    }
-
-    public MonotonicTime deadline() {
-        return deadline;
     }
 
     /// Whether quorum and lease permit to raise the VIP.
@@ -87,12 +89,11 @@ public final class Escalation {
         if (wanted) {
             return;
         }
-        wanted = true;
-        attempts = 0;
+        want(true);
         if (!cluster.local().hasFailedLately(cluster.now())) {
             hasWorked();
         }
-        if (phase != VipPhase.DEESCALATING || betweenAttempts || overdue) {
+        if (phase() != VipPhase.DEESCALATING || betweenAttempts || overdue) {
             startUp();
         }
     }
@@ -110,8 +111,7 @@ public final class Escalation {
         if (!wanted && !isKept()) {
             return;
         }
-        wanted = false;
-        attempts = 0;
+        want(false);
         startDown();
     }
 
@@ -119,13 +119,11 @@ public final class Escalation {
 
     /// Keeps the VIP until the successor `next` has it, or until `latest`.
     void keepFor(NodeId next, MonotonicTime latest) {
-        wanted = false;
-        attempts = 0;
-        phase = VipPhase.DEESCALATING;
+        want(false);
+        enter(VipPhase.DEESCALATING, latest);
         betweenAttempts = true;
         overdue = false;
         successor = next;
-        deadline = latest;
         cluster.out()
                 .info(
                         NoticeCode.SWITCHOVER,
@@ -142,11 +140,10 @@ public final class Escalation {
     /// Takes note of the VIP that the last process has left on this host for this one. It is dropped at `latest`, unless
     /// this node leads again by then and raises it.
     void inherit(MonotonicTime latest) {
-        phase = VipPhase.DEESCALATING;
+        enter(VipPhase.DEESCALATING, latest);
         betweenAttempts = true;
         successor = cluster.localId();
         unguarded = true;
-        deadline = latest;
         cluster.out()
                 .info(
                         NoticeCode.RESTARTED,
@@ -191,14 +188,14 @@ public final class Escalation {
 
     /// Whether the VIP is up on this host: raising it has ended, and dropping it has not begun.
     public boolean hasAddress() {
-        return phase == VipPhase.ESCALATED || isKept();
+        return phase() == VipPhase.ESCALATED || isKept();
     }
 
     /// `node` has raised the VIP and announced it to its neighbours. If it is the successor, this node drops the VIP
     /// after a last moment in which packets of the neighbours may still arrive here.
     public void raisedBy(NodeId node) {
         if (node.equals(successor)) {
-            deadline = deadline.earlierOf(cluster.now().plus(NEIGHBOURS_PATIENCE));
+            enter(phase(), deadline().earlierOf(cluster.now().plus(NEIGHBOURS_PATIENCE)));
         }
     }
 
@@ -212,35 +209,28 @@ public final class Escalation {
     /// Raises the VIP again after it has vanished from this host. Drops it instead if quorum and lease no longer
     /// permit raising it, unless the cluster is paused.
     public void reassert() {
-        if (phase != VipPhase.ESCALATED) {
+        if (phase() != VipPhase.ESCALATED) {
             return;
         }
         if (!mayRaise() && !cluster.pause().paused()) {
             down();
             return;
         }
-        cluster.out().add(EscalationSteps.vanished());
-        phase = VipPhase.ESCALATING;
-        attempts = 1;
-        ticket++;
-        deadline = cluster.now().plus(cluster.config().escalationPatience());
-        cluster.lease().tellDriverAgain();
-        cluster.out().add(new Effect.ReassertVip(ticket));
+        attempts = 0;
+        raiseAgain();
     }
 
     /// Handles the driver's answer to a raise.
     ///
     /// @return true if the VIP cannot be raised here and leadership should go to another node
     public boolean upEnded(long endedTicket, boolean succeeded, String detail) {
-        if (endedTicket != ticket || phase != VipPhase.ESCALATING) {
+        if (!awaits(endedTicket, VipPhase.ESCALATING)) {
             return false;
         }
         if (succeeded) {
-            phase = VipPhase.ESCALATED;
-            deadline = MonotonicTime.NEVER;
+            raised(detail);
             guarded();
             hasWorked();
-            cluster.out().add(EscalationSteps.raised(detail));
             return false;
         }
         cluster.out()
@@ -249,7 +239,7 @@ public final class Escalation {
                         "watchdog: escalation failed (attempt "
                                 + attempts
                                 + " of "
-                                + EscalationSteps.ATTEMPTS_MAX
+                                + ATTEMPTS_MAX
                                 + "): "
                                 + detail);
         return failed();
@@ -260,7 +250,7 @@ public final class Escalation {
     ///
     /// @return true if leadership should go to another node
     public boolean cannotRaise() {
-        boolean inVain = wanted && (phase == VipPhase.ESCALATING || phase == VipPhase.FAILED);
+        boolean inVain = wanted && (phase() == VipPhase.ESCALATING || phase() == VipPhase.FAILED);
         if (!inVain || nobodyElseCan()) {
             return false;
         }
@@ -268,20 +258,20 @@ public final class Escalation {
                 .error(
                         NoticeCode.ESCALATION_FAILED,
                         "watchdog: escalation given up: another node is ready for it");
-        attempts = EscalationSteps.ATTEMPTS_MAX;
+        attempts = ATTEMPTS_MAX;
         return failed();
     }
 
     /// Handles the driver's answer to a drop.
     public void downEnded(long endedTicket, boolean succeeded, String detail) {
-        if (endedTicket != ticket || phase != VipPhase.DEESCALATING) {
+        if (!awaits(endedTicket, VipPhase.DEESCALATING)) {
             return;
         }
         if (!succeeded) {
             downFailed("watchdog: de-escalation failed, trying again: " + detail);
             return;
         }
-        cluster.out().add(EscalationSteps.dropped(detail));
+        dropped(detail);
         settleDown();
     }
 
@@ -289,14 +279,11 @@ public final class Escalation {
     ///
     /// @return true if the VIP cannot be raised here and leadership should go to another node
     public boolean tick() {
-        if (!cluster.now().hasReached(deadline)) {
+        if (!cluster.now().hasReached(deadline())) {
             return false;
         }
-        return switch (phase) {
-            case IDLE, ESCALATED -> {
-                deadline = MonotonicTime.NEVER;
-                yield false;
-            }
+        switch (phase()) {
+            case IDLE, ESCALATED -> enter(phase(), MonotonicTime.NEVER);
             case FAILED -> {
                 // Checked here because a leader that hands over does not react to a lost quorum.
                 if (mayRaise() || (cluster.pause().paused() && cluster.lease().permits())) {
@@ -304,7 +291,6 @@ public final class Escalation {
                 } else {
                     down();
                 }
-                yield false;
             }
             case DEESCALATING -> {
                 if (betweenAttempts) {
@@ -312,29 +298,28 @@ public final class Escalation {
                 } else {
                     downOverdue();
                 }
-                yield false;
             }
             case ESCALATING -> {
                 cluster.out()
                         .error(
                                 NoticeCode.ESCALATION_FAILED,
                                 "watchdog: escalation timed out and counts as failed");
-                yield failed();
+                return failed();
             }
-        };
+        }
+        return false;
     }
 
     private boolean failed() {
-        phase = VipPhase.FAILED;
-        if (attempts < EscalationSteps.ATTEMPTS_MAX) {
-            deadline = cluster.now().plus(pause());
+        if (attempts < ATTEMPTS_MAX) {
+            enter(VipPhase.FAILED, cluster.now().plus(pause()));
             return false;
         }
         attempts = 0;
         boolean isLast = cluster.local().hasFailedLately(cluster.now()) && nobodyElseCan();
         roundsInVain = Math.min(roundsInVain + 1, DOUBLINGS_MAX);
         cluster.local().vipFailureCountsUntil(cluster.now().plus(FAILURE_COUNTS));
-        deadline = cluster.now().plus(isLast ? pause() : cluster.config().escalationPatience());
+        enter(VipPhase.FAILED, cluster.now().plus(isLast ? pause() : patience()));
         if (isLast) {
             tellThatNobodyCan();
         }
@@ -342,7 +327,7 @@ public final class Escalation {
     }
 
     private Duration pause() {
-        return EscalationSteps.RETRY.multipliedBy(1L << roundsInVain);
+        return RETRY.multipliedBy(1L << roundsInVain);
     }
 
     private boolean nobodyElseCan() {
@@ -372,15 +357,14 @@ public final class Escalation {
     }
 
     private void startDown() {
-        phase = VipPhase.DEESCALATING;
+        endWaiting();
+        drop();
+    }
+
+    private void endWaiting() {
         successor = null;
         betweenAttempts = false;
         overdue = false;
-        attempts++;
-        ticket++;
-        deadline = cluster.now().plus(cluster.config().escalationPatience());
-        cluster.out().add(EscalationSteps.dropping());
-        cluster.out().add(new Effect.Deescalate(ticket));
     }
 
     /// Tries again until the unwanted VIP is gone; native nodes try once.
@@ -392,7 +376,7 @@ public final class Escalation {
         }
         overdue = false;
         betweenAttempts = true;
-        deadline = cluster.now().plus(EscalationSteps.RETRY);
+        enter(VipPhase.DEESCALATING, cluster.now().plus(RETRY));
     }
 
     /// Lets a raise that waits for this drop begin. The drop is not started again, because that would only kill a
@@ -407,30 +391,21 @@ public final class Escalation {
             return;
         }
         overdue = true;
-        deadline = MonotonicTime.NEVER;
+        enter(VipPhase.DEESCALATING, MonotonicTime.NEVER);
     }
 
     private void startUp() {
-        boolean isHere = isInherited();
-        phase = VipPhase.ESCALATING;
-        successor = null;
-        betweenAttempts = false;
-        overdue = false;
-        attempts++;
-        ticket++;
-        deadline = cluster.now().plus(cluster.config().escalationPatience());
-        cluster.out().add(EscalationSteps.raising());
-        cluster.lease().tellDriverAgain();
-        // Nothing has moved, so the escalation command does not run again.
-        cluster.out().add(isHere ? new Effect.ReassertVip(ticket) : new Effect.Escalate(ticket));
+        // If nothing has moved, the escalation command does not run again.
+        boolean moves = !isInherited();
+        endWaiting();
+        raise(moves);
     }
 
     private void settleDown() {
-        phase = VipPhase.IDLE;
+        enter(VipPhase.IDLE, MonotonicTime.NEVER);
         guarded();
         betweenAttempts = false;
         overdue = false;
-        deadline = MonotonicTime.NEVER;
         // Quorum or lease may be gone since the VIP was wanted, and a leader that hands over does
         // not check them again.
         wanted = wanted && mayRaise();

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.core.common.CoreNode;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.legacy.LegacySnapshot.Absence;
 import org.pgwatchdog.core.legacy.message.LegacyMessage;
@@ -16,7 +17,7 @@ import org.pgwatchdog.core.model.MonotonicTime;
 
 /// The shared state of one legacy node: the node list, the exchanges in progress, the virtual IP, its vote, and whether
 /// it may take part.
-final class LegacyNode {
+final class LegacyNode implements CoreNode {
     /// The subject of complaints about an election that does not end.
     static final String ELECTION = "election";
 
@@ -72,7 +73,8 @@ final class LegacyNode {
         return members;
     }
 
-    LegacyOutbox out() {
+    @Override
+    public LegacyOutbox out() {
         return out;
     }
 
@@ -92,7 +94,8 @@ final class LegacyNode {
         return quorum;
     }
 
-    MonotonicTime now() {
+    @Override
+    public MonotonicTime now() {
         return now;
     }
 

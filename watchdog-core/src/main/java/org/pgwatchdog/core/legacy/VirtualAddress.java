@@ -1,7 +1,8 @@
 package org.pgwatchdog.core.legacy;
 
-import org.pgwatchdog.core.common.EscalationSteps;
-import org.pgwatchdog.core.effect.Effect;
+import java.time.Duration;
+import org.pgwatchdog.core.common.AddressMachine;
+import org.pgwatchdog.core.common.CoreNode;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.model.ClusterSnapshot.VipPhase;
 import org.pgwatchdog.core.model.MonotonicTime;
@@ -9,25 +10,22 @@ import org.pgwatchdog.core.model.MonotonicTime;
 /// Raises and drops the virtual IP, with the escalation command before it (protocol v3, 10.4 and 12). A drop starts at
 /// once, whatever else is in progress. Raising waits for a drop in progress, but for a limited time. Without
 /// `delegate_IP` the driver only runs the command.
-final class VirtualAddress {
+final class VirtualAddress extends AddressMachine {
     private final LegacyNode node;
-    private VipPhase phase = VipPhase.IDLE;
-    private boolean wanted;
     private boolean impossible;
-    private long ticket;
-    private int attempts;
-    private MonotonicTime deadline = MonotonicTime.NEVER;
 
     VirtualAddress(LegacyNode node) {
         this.node = node;
     }
 
-    VipPhase phase() {
-        return phase;
+    @Override
+    protected CoreNode node() {
+        return node;
     }
 
-    MonotonicTime deadline() {
-        return deadline;
+    @Override
+    protected Duration patience() {
+        return node.config().timing().escalationPatience();
     }
 
     /// Whether all attempts to raise the address on this host have failed.
@@ -37,18 +35,17 @@ final class VirtualAddress {
 
     /// Whether the address is gone from this host, as far as this node can tell.
     boolean isDown() {
-        return phase == VipPhase.IDLE;
+        return phase() == VipPhase.IDLE;
     }
 
     void up() {
         if (wanted) {
             return;
         }
-        wanted = true;
+        want(true);
         impossible = false;
-        attempts = 0;
-        if (phase != VipPhase.DEESCALATING) {
-            startUp();
+        if (phase() != VipPhase.DEESCALATING) {
+            raise(true);
         }
     }
 
@@ -56,32 +53,26 @@ final class VirtualAddress {
         if (!wanted) {
             return;
         }
-        wanted = false;
+        want(false);
         impossible = false;
-        attempts = 0;
-        startDown();
+        drop();
     }
 
     /// Raises the address again, because it vanished from the host.
     void vanished() {
-        if (phase != VipPhase.ESCALATED || node.config().delegateIp().isEmpty()) {
+        if (phase() != VipPhase.ESCALATED || node.config().delegateIp().isEmpty()) {
             return;
         }
-        node.out().add(EscalationSteps.vanished());
-        phase = VipPhase.ESCALATING;
         attempts = 1;
-        arm();
-        node.out().add(new Effect.ReassertVip(ticket));
+        raiseAgain();
     }
 
     void upEnded(long endedTicket, boolean succeeded, String detail) {
-        if (endedTicket != ticket || phase != VipPhase.ESCALATING) {
+        if (!awaits(endedTicket, VipPhase.ESCALATING)) {
             return;
         }
         if (succeeded) {
-            phase = VipPhase.ESCALATED;
-            deadline = MonotonicTime.NEVER;
-            node.out().add(EscalationSteps.raised(detail));
+            raised(detail);
             return;
         }
         node.out()
@@ -92,11 +83,11 @@ final class VirtualAddress {
     }
 
     void downEnded(long endedTicket, boolean succeeded, String detail) {
-        if (endedTicket != ticket || phase != VipPhase.DEESCALATING) {
+        if (!awaits(endedTicket, VipPhase.DEESCALATING)) {
             return;
         }
         if (succeeded) {
-            node.out().add(EscalationSteps.dropped(detail));
+            dropped(detail);
             settle();
         } else {
             node.out()
@@ -108,59 +99,37 @@ final class VirtualAddress {
     }
 
     void tick() {
-        if (!node.now().hasReached(deadline)) {
+        if (!node.now().hasReached(deadline())) {
             return;
         }
-        switch (phase) {
+        switch (phase()) {
             case ESCALATING -> upFailed();
-            case FAILED -> startUp();
+            case FAILED -> raise(true);
             case DEESCALATING -> downFailed();
-            case IDLE, ESCALATED -> deadline = MonotonicTime.NEVER;
+            case IDLE, ESCALATED -> enter(phase(), MonotonicTime.NEVER);
         }
     }
 
     private void upFailed() {
-        phase = VipPhase.FAILED;
-        impossible = attempts >= EscalationSteps.ATTEMPTS_MAX;
-        deadline = node.now().plus(EscalationSteps.RETRY);
+        enter(VipPhase.FAILED, node.now().plus(RETRY));
+        impossible = attempts >= ATTEMPTS_MAX;
     }
 
     /// Tries a failed or hanging drop again, but not for ever: a process that ends must not wait, and the kernel
     /// removes the address at the end of the lease anyway.
     private void downFailed() {
-        if (attempts >= EscalationSteps.ATTEMPTS_MAX) {
+        if (attempts >= ATTEMPTS_MAX) {
             settle();
         } else {
-            startDown();
+            drop();
         }
     }
 
     private void settle() {
-        phase = VipPhase.IDLE;
-        deadline = MonotonicTime.NEVER;
+        enter(VipPhase.IDLE, MonotonicTime.NEVER);
         if (wanted) {
             attempts = 0;
-            startUp();
+            raise(true);
         }
-    }
-
-    private void startUp() {
-        phase = VipPhase.ESCALATING;
-        arm();
-        node.out().add(EscalationSteps.raising());
-        node.out().add(new Effect.Escalate(ticket));
-    }
-
-    private void startDown() {
-        phase = VipPhase.DEESCALATING;
-        arm();
-        node.out().add(EscalationSteps.dropping());
-        node.out().add(new Effect.Deescalate(ticket));
-    }
-
-    private void arm() {
-        attempts++;
-        ticket++;
-        deadline = node.now().plus(node.config().timing().escalationPatience());
     }
 }
