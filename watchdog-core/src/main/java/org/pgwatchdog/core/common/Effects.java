@@ -23,4 +23,8 @@ public interface Effects {
     default void debug(NoticeCode code, String text) {
         add(new Effect.Notice(code, NoticeLevel.DEBUG, text));
     }
+
+    default void answerOperator(long client, boolean done, String text) {
+        add(new Effect.ControlReply(client, done, text));
+    }
 }

@@ -193,19 +193,15 @@ final class LegacyMachine {
             case Event.SwitchoverRequested(var client, var to, var cause) -> {
                 String refusal = switchOver(to.flatMap(node.members()::find), cause);
                 node.out()
-                        .add(
-                                new Effect.ControlReply(
-                                        client,
-                                        refusal.isEmpty(),
-                                        refusal.isEmpty() ? "handing over" : refusal));
+                        .answerOperator(
+                                client,
+                                refusal.isEmpty(),
+                                refusal.isEmpty() ? "handing over" : refusal);
             }
             case Event.PauseRequested(var client, _) ->
                     node.out()
-                            .add(
-                                    new Effect.ControlReply(
-                                            client,
-                                            false,
-                                            "watchdog_protocol = '3' knows no pause"));
+                            .answerOperator(
+                                    client, false, "watchdog_protocol = '3' knows no pause");
             case Event.RecoveryRequested order -> recovery.requested(order);
             case Event.ClientsDrained(var ticket, var drained) -> recovery.drained(ticket, drained);
             case Event.ShutdownRequested(var reason) -> leave(reason);

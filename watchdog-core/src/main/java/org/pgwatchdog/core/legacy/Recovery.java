@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.pgwatchdog.core.common.RecoveryTexts;
-import org.pgwatchdog.core.effect.Effect;
+import org.pgwatchdog.core.common.CoreNode;
+import org.pgwatchdog.core.common.RecoveryStage;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.legacy.message.LegacyMessage;
@@ -14,18 +14,13 @@ import org.pgwatchdog.core.message.RecoveryLimits;
 import org.pgwatchdog.core.message.RecoveryPhase;
 import org.pgwatchdog.core.model.MonotonicTime;
 
-/// The second stage of online recovery (protocol v3, 8.5). Meanwhile no pool admits clients, and the life check pauses.
-/// It begins on a peer, whose packets do not identify it, or here by an operator's request. It ends by itself if its
-/// initiator vanishes.
-final class Recovery {
+/// The second stage of online recovery (protocol v3, 8.5). The packets of a peer that begins it do not identify that peer;
+/// it is answered by the number of its exchange.
+final class Recovery extends RecoveryStage<Long> {
     private final LegacyNode node;
     private final List<Request> requests = new ArrayList<>();
-    private Optional<Long> waiting = Optional.empty();
     private boolean active;
-    private boolean own;
-    private long ticket;
     private MonotonicTime drainEnds = MonotonicTime.NEVER;
-    private MonotonicTime ends = MonotonicTime.NEVER;
 
     /// The request that tells the other nodes of a beginning or an end.
     ///
@@ -40,12 +35,23 @@ final class Recovery {
         this.node = node;
     }
 
-    boolean isActive() {
+    @Override
+    protected CoreNode node() {
+        return node;
+    }
+
+    @Override
+    public boolean isActive() {
         return active;
     }
 
+    @Override
+    protected void forgetInitiator() {
+        active = false;
+    }
+
     MonotonicTime deadline() {
-        return drainEnds.earlierOf(ends);
+        return drainEnds.earlierOf(ends());
     }
 
     // Requests of a peer.
@@ -56,31 +62,22 @@ final class Recovery {
             answer(exchange, false);
             return;
         }
+        active = true;
         begin("a peer begins online recovery");
-        waiting = Optional.of(exchange);
-        ticket++;
         drainEnds = node.now().plus(node.config().timing().recoveryTimeout());
-        node.out().add(new Effect.DrainClients(ticket));
+        drainFor(exchange);
     }
 
-    /// Answers the peer that began the recovery. If the clients have not left, the recovery is refused and ends here at
-    /// once, because not every peer sends the end to a node that refused. (Native nodes do, and wait for it.)
-    void drained(long drainTicket, boolean inTime) {
-        if (drainTicket != ticket) {
-            return;
-        }
-        boolean refused = waiting.isPresent() && !inTime;
-        settle(inTime);
-        if (refused) {
-            end("a peer's online recovery is refused");
-        }
+    @Override
+    protected void answerWaiting(Long exchange, boolean ready) {
+        drainEnds = MonotonicTime.NEVER;
+        answer(exchange, ready);
     }
 
     /// Ends a recovery that a peer began, but not one that began here.
     void endRequested() {
         if (!own) {
-            settle(false);
-            end("online recovery has ended");
+            abort("online recovery has ended");
         }
     }
 
@@ -88,28 +85,25 @@ final class Recovery {
 
     void requested(Event.RecoveryRequested order) {
         boolean begins = order.phase() == RecoveryPhase.START;
-        Optional<String> refusal = begins ? whyNotBegin() : whyNotEnd(order.force());
-        if (refusal.isPresent()) {
-            node.out().add(new Effect.ControlReply(order.client(), false, refusal.get()));
+        String peer = begins ? "a peer that does not say who it is" : "another node";
+        Optional<String> initiator =
+                active ? Optional.of(own ? "this node" : peer) : Optional.empty();
+        if (!admits(order, initiator, isTelling())) {
             return;
         }
         if (begins) {
+            active = true;
             begin("online recovery started here by the operator");
         } else {
-            settle(false);
-            end("online recovery ended here by the operator");
+            abort("online recovery ended here by the operator");
         }
         own = begins;
         PacketKind kind = begins ? PacketKind.START_RECOVERY : PacketKind.END_RECOVERY;
         tell(kind, node.members().live(), OptionalLong.of(order.client()));
     }
 
-    private Optional<String> whyNotBegin() {
-        String initiator = own ? "this node" : "a peer that does not say who it is";
-        return RecoveryTexts.whyNotBegin(ifActive(initiator), isTelling()).or(this::whyNoMember);
-    }
-
-    private Optional<String> whyNoMember() {
+    @Override
+    protected Optional<String> whyNoMember() {
         return switch (node.phase()) {
             case ACTIVE -> Optional.empty();
             case STANDBY ->
@@ -119,14 +113,6 @@ final class Recovery {
             case INIT, CANDIDATE, DOWN, LEAVING ->
                     Optional.of("this node is " + node.phase() + ", neither active nor a standby");
         };
-    }
-
-    private Optional<String> whyNotEnd(boolean force) {
-        return RecoveryTexts.whyNotEnd(ifActive("another node"), isTelling(), own || force);
-    }
-
-    private Optional<String> ifActive(String initiator) {
-        return active ? Optional.of(initiator) : Optional.empty();
     }
 
     private boolean isTelling() {
@@ -140,9 +126,9 @@ final class Recovery {
 
     void tick() {
         if (node.now().hasReached(drainEnds)) {
-            drained(ticket, false);
+            drainEnded(false);
         }
-        if (node.now().hasReached(ends)) {
+        if (node.now().hasReached(ends())) {
             boolean ours = own;
             end("online recovery was never ended; treating it as ended");
             if (ours) {
@@ -166,21 +152,21 @@ final class Recovery {
                         .filter(reply -> reply.member().isLive())
                         .toList();
         boolean done = others.isEmpty();
-        String outcome = done ? agreement(request) : dissent(request, others);
+        String outcome = done ? consent(request) : dissent(request, others);
         if (!done && request.begins()) {
             end("online recovery did not start: " + outcome);
             tell(PacketKind.END_RECOVERY, possiblyBegun(request.round()), OptionalLong.empty());
         }
         if (request.client().isPresent()) {
-            node.out().add(new Effect.ControlReply(request.client().getAsLong(), done, outcome));
+            node.out().answerOperator(request.client().getAsLong(), done, outcome);
         } else if (!done) {
             node.out().warn(NoticeCode.RECOVERY, outcome);
         }
     }
 
-    private static String agreement(Request request) {
+    private static String consent(Request request) {
         List<Member> agreed = request.round().agreed();
-        return RecoveryTexts.agreement(request.begins(), agreed.isEmpty() ? "" : agreed.toString());
+        return agreement(request.begins(), agreed.isEmpty() ? "" : agreed.toString());
     }
 
     private static String dissent(Request request, List<BroadcastRequest.Reply> others) {
@@ -193,8 +179,7 @@ final class Recovery {
                         case FAILED -> " does not answer";
                         case AGREED, REFUSED ->
                                 request.begins()
-                                        ? " refuses: "
-                                                + RecoveryTexts.causeOfRefusal(isAtOnce(reply))
+                                        ? " refuses: " + causeOfRefusal(isAtOnce(reply))
                                         : " refuses; see its log";
                     });
         }
@@ -220,33 +205,6 @@ final class Recovery {
 
     private static boolean isAtOnce(BroadcastRequest.Reply reply) {
         return RecoveryLimits.isAtOnce(reply.took());
-    }
-
-    // The state.
-
-    private void settle(boolean ready) {
-        waiting.ifPresent(exchange -> answer(exchange, ready));
-        waiting = Optional.empty();
-        drainEnds = MonotonicTime.NEVER;
-    }
-
-    private void begin(String text) {
-        active = true;
-        ends = node.now().plus(RecoveryLimits.LENGTH_MAX);
-        node.out().info(NoticeCode.RECOVERY, text);
-        node.out().add(new Effect.RecoveryMode(true));
-    }
-
-    /// Ends the recovery. The drivers are told even if none is in progress, because this node may have forgotten a
-    /// beginning.
-    private void end(String text) {
-        own = false;
-        ends = MonotonicTime.NEVER;
-        if (active) {
-            active = false;
-            node.out().info(NoticeCode.RECOVERY, text);
-        }
-        node.out().add(new Effect.RecoveryMode(false));
     }
 
     private void answer(long exchange, boolean ready) {

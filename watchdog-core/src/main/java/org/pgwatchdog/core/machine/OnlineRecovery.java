@@ -8,9 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.cluster.Cluster;
 import org.pgwatchdog.core.cluster.ForwardedRequests;
 import org.pgwatchdog.core.cluster.RemoteNode;
-import org.pgwatchdog.core.common.RecoveryTexts;
-import org.pgwatchdog.core.effect.Effect;
-import org.pgwatchdog.core.effect.NoticeCode;
+import org.pgwatchdog.core.common.CoreNode;
+import org.pgwatchdog.core.common.RecoveryStage;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.message.PeerMessageType;
@@ -20,19 +19,15 @@ import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.WatchdogState;
 
-/// The second stage of online recovery (protocol v4, 13.1). The node that begins it asks all others to keep clients
-/// out of their pgpools until it ends. It begins here by an operator's order, or on another node. The life check
-/// pauses meanwhile. A recovery that nobody ends is ended after [RecoveryLimits#LENGTH_MAX].
-final class OnlineRecovery {
+/// The second stage of online recovery (protocol v4, 13.1). The node that begins it asks all others to keep clients out of
+/// their pgpools until it ends.
+final class OnlineRecovery extends RecoveryStage<OnlineRecovery.Waiting> {
     private static final String NO_QUORUM =
             "the cluster has no quorum: nodes that cannot be reached would keep accepting clients";
 
     private final Cluster cluster;
     private Optional<String> initiator = Optional.empty();
-    private boolean own;
-    private MonotonicTime ends = MonotonicTime.NEVER;
-    private Optional<Waiting> waiting = Optional.empty();
-    private long ticket;
+
     private @Nullable Question question;
 
     /// The nodes that were asked to hold back their clients, until they have been told the end. One that was gone then
@@ -42,10 +37,30 @@ final class OnlineRecovery {
     /// A peer that waits until the clients of the local pgpool are gone.
     ///
     /// @param id of its packet
-    private record Waiting(NodeId peer, int id) {}
+    record Waiting(NodeId peer, int id) {}
 
     OnlineRecovery(Cluster cluster) {
         this.cluster = cluster;
+    }
+
+    @Override
+    protected CoreNode node() {
+        return cluster;
+    }
+
+    @Override
+    public boolean isActive() {
+        return initiator.isPresent();
+    }
+
+    @Override
+    protected void forgetInitiator() {
+        initiator = Optional.empty();
+    }
+
+    private void beginBy(String name) {
+        initiator = Optional.of(name);
+        begin("online recovery started by " + name);
     }
 
     // Another node begins or ends one.
@@ -57,64 +72,40 @@ final class OnlineRecovery {
         if (phase == RecoveryPhase.END) {
             cluster.sender().accept(from.id(), id);
             if (!own) {
-                settle(false);
-                end("online recovery ended by \"" + from.name() + "\"");
+                abort("online recovery ended by \"" + from.name() + "\"");
             }
-        } else if (isUnderWay()) {
+        } else if (isActive()) {
             cluster.sender().reject(from.id(), id);
         } else if (cluster.config().failover().pgpoolReplicates()) {
-            begin("\"" + from.name() + "\"");
-            ticket++;
-            waiting = Optional.of(new Waiting(from.id(), id));
-            cluster.out().add(new Effect.DrainClients(ticket));
+            beginBy("\"" + from.name() + "\"");
+            drainFor(new Waiting(from.id(), id));
         } else {
             cluster.sender().accept(from.id(), id);
-            begin("\"" + from.name() + "\"");
+            beginBy("\"" + from.name() + "\"");
         }
     }
 
-    /// Answers the peer that waits for the clients to be gone. If they are not, this node refuses and takes no part
-    /// in the recovery.
-    void drained(long drainTicket, boolean drained) {
-        if (drainTicket == ticket && waiting.isPresent()) {
-            settle(drained);
-            if (!drained) {
-                end("a peer's online recovery is refused");
-            }
+    @Override
+    protected void answerWaiting(Waiting waiting, boolean ready) {
+        if (ready) {
+            cluster.sender().accept(waiting.peer(), waiting.id());
+        } else {
+            cluster.sender().reject(waiting.peer(), waiting.id());
         }
-    }
-
-    private void settle(boolean ready) {
-        waiting.ifPresent(asked -> {
-            if (ready) {
-                cluster.sender().accept(asked.peer(), asked.id());
-            } else {
-                cluster.sender().reject(asked.peer(), asked.id());
-            }
-        });
-        waiting = Optional.empty();
     }
 
     // An operator begins or ends one here.
 
     void requested(Event.RecoveryRequested order) {
-        boolean begins = order.phase() == RecoveryPhase.START;
-        Optional<String> refusal =
-                begins
-                        ? RecoveryTexts.whyNotBegin(initiator, question != null)
-                                .or(this::whyNoMember)
-                        : RecoveryTexts.whyNotEnd(
-                                initiator, question != null, own || order.force());
-        if (refusal.isPresent()) {
-            answer(order.client(), false, refusal.get());
+        if (!admits(order, initiator, question != null)) {
             return;
         }
+        boolean begins = order.phase() == RecoveryPhase.START;
         List<RemoteNode> others = cluster.activeRemotes();
         if (begins) {
-            begin("this node");
+            beginBy("this node");
         } else {
-            settle(false);
-            end("online recovery ended by the operator");
+            abort("online recovery ended by the operator");
         }
         own = begins;
         others.forEach(begins ? node -> asked.add(node.id()) : this::told);
@@ -126,7 +117,8 @@ final class OnlineRecovery {
         conclude();
     }
 
-    private Optional<String> whyNoMember() {
+    @Override
+    protected Optional<String> whyNoMember() {
         WatchdogState state = cluster.local().state();
         boolean member = state == WatchdogState.LEADER || state == WatchdogState.STANDBY;
         if (!member || cluster.leader().isEmpty()) {
@@ -168,16 +160,15 @@ final class OnlineRecovery {
             open.dropLost();
             conclude();
         }
-        if (!asked.isEmpty() && !isUnderWay() && question == null) {
+        if (!asked.isEmpty() && !isActive() && question == null) {
             tellEnd(
                     cluster.activeRemotes().stream()
                             .filter(node -> asked.contains(node.id()) && node.isReachable())
                             .toList());
         }
-        if (cluster.now().hasReached(ends)) {
+        if (cluster.now().hasReached(ends())) {
             boolean ours = own;
-            settle(false);
-            end(
+            abort(
                     "online recovery did not end in "
                             + RecoveryLimits.LENGTH_MAX.toMinutes()
                             + " minutes; treating it as ended");
@@ -201,7 +192,7 @@ final class OnlineRecovery {
             open.refused.forEach(node -> asked.remove(node.id()));
             tellEnd(open.possiblyBegun());
         }
-        answer(open.client(), done, outcome);
+        cluster.out().answerOperator(open.client(), done, outcome);
     }
 
     private void tellEnd(List<RemoteNode> nodes) {
@@ -215,35 +206,6 @@ final class OnlineRecovery {
         if (node.isReachable()) {
             asked.remove(node.id());
         }
-    }
-
-    // The state.
-
-    private boolean isUnderWay() {
-        return initiator.isPresent();
-    }
-
-    private void begin(String name) {
-        initiator = Optional.of(name);
-        ends = cluster.now().plus(RecoveryLimits.LENGTH_MAX);
-        cluster.out().info(NoticeCode.RECOVERY, "online recovery started by " + name);
-        cluster.out().add(new Effect.RecoveryMode(true));
-    }
-
-    /// Ends a recovery. Tells the drivers even if none is in progress, because this node may have forgotten the
-    /// start.
-    private void end(String text) {
-        own = false;
-        ends = MonotonicTime.NEVER;
-        if (isUnderWay()) {
-            initiator = Optional.empty();
-            cluster.out().info(NoticeCode.RECOVERY, text);
-        }
-        cluster.out().add(new Effect.RecoveryMode(false));
-    }
-
-    private void answer(long client, boolean done, String text) {
-        cluster.out().add(new Effect.ControlReply(client, done, text));
     }
 
     /// An operator's order to begin or end online recovery, as sent to all other nodes, and their answers. One refusal
@@ -325,10 +287,10 @@ final class OnlineRecovery {
         String outcome() {
             StringBuilder text = new StringBuilder();
             if (isAgreed()) {
-                text.append(RecoveryTexts.agreement(begins(), names(agreed)));
+                text.append(agreement(begins(), names(agreed)));
             } else if (!refused.isEmpty()) {
                 text.append("refused by ").append(names(refused));
-                text.append(begins() ? ": " + RecoveryTexts.causeOfRefusal(refusedAtOnce) : "");
+                text.append(begins() ? ": " + causeOfRefusal(refusedAtOnce) : "");
             } else {
                 text.append("no answer of ").append(names(awaited));
             }
