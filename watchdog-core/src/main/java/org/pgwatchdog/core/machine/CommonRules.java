@@ -60,6 +60,11 @@ final class CommonRules {
     Next standard(Signal signal) {
         return switch (signal) {
             case Signal.PacketReceived(var from, var id, var message) -> packet(from, id, message);
+            case Signal.Candidacy(var from, var id) -> candidacy(from, id);
+            case Signal.Declaration(var from, var id) -> {
+                agreeToDeclaration(from, id);
+                yield Next.stay();
+            }
             case Signal.LocalNodeLost(var why, var retries) ->
                     pauses.holdsBack(signal)
                             ? Next.stay()
@@ -318,16 +323,20 @@ final class CommonRules {
     }
 
     /// Answers a candidate while this node has no leader: supports it, or stands against it.
-    Next candidacy(RemoteNode from, int id) {
+    private Next candidacy(RemoteNode from, int id) {
         if (outranks(from)) {
-            cluster.sender().reject(from.id(), id);
-            return Next.to(new StandForLeaderState(this));
+            return standAgainst(from, id);
         }
         if (isBarredByPause(from)) {
             return Next.stay();
         }
         support(from, id);
         return Next.to(new ParticipateInElectionState(this));
+    }
+
+    Next standAgainst(RemoteNode from, int id) {
+        cluster.sender().reject(from.id(), id);
+        return Next.to(new StandForLeaderState(this));
     }
 
     /// Whether a pause of the cluster forbids supporting this candidate. Of the pgwatchdog nodes only the designated

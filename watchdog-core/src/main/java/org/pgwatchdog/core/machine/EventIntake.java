@@ -242,11 +242,11 @@ final class EventIntake {
                 cluster.restoreMembership(from);
                 signals.add(new Signal.PacketReceived(from, id, message));
             }
-            // The states know one request for their vote. What it asks for is already recorded.
-            case PeerMessage.Candidacy candidacy ->
-                    signals.add(
-                            new Signal.PacketReceived(
-                                    from, id, new PeerMessage.Plain(candidacy.type())));
+            case PeerMessage.Candidacy _ -> signals.add(new Signal.Candidacy(from, id));
+            case PeerMessage.Plain(var type) when type == PeerMessageType.STAND_FOR_COORDINATOR ->
+                    signals.add(new Signal.Candidacy(from, id));
+            case PeerMessage.Plain(var type) when type == PeerMessageType.DECLARE_COORDINATOR ->
+                    signals.add(new Signal.Declaration(from, id));
             default -> signals.add(new Signal.PacketReceived(from, id, message));
         }
     }

@@ -3,12 +3,9 @@ package org.pgwatchdog.core.machine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.pgwatchdog.core.cluster.Cluster;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.cluster.Succession;
 import org.pgwatchdog.core.effect.NoticeCode;
-import org.pgwatchdog.core.message.PeerMessage;
-import org.pgwatchdog.core.message.PeerMessageType;
 import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
@@ -22,7 +19,7 @@ import org.pgwatchdog.core.model.WatchdogState;
 /// A node that is still a standby of a leader which this one has lost would refuse this one as candidate, and that
 /// would cost ten seconds of isolation. So this node waits until the other notices the loss, too, and asks it again
 /// each second (deviation 14).
-final class InitializingState implements LocalState {
+final class InitializingState extends LocalState.Timed {
     /// How long INITIALIZING waits before it decides.
     private static final Duration INITIALIZING_TIMER = Duration.ofSeconds(1);
 
@@ -40,9 +37,6 @@ final class InitializingState implements LocalState {
     /// for a native life check that takes deadtime + `wd_interval` and started later than ours.
     private static final Duration STANDBY_PATIENCE = Duration.ofSeconds(12);
 
-    private final CommonRules rules;
-    private final Cluster cluster;
-    private MonotonicTime deadline = MonotonicTime.NEVER;
     private MonotonicTime patienceEnds = MonotonicTime.NEVER;
     private boolean waitsForStandbys;
     private boolean waitsForPromise;
@@ -51,33 +45,26 @@ final class InitializingState implements LocalState {
     private MonotonicTime nextQuestion = MonotonicTime.ZERO;
 
     InitializingState(CommonRules rules) {
-        this.rules = rules;
-        this.cluster = rules.cluster();
+        super(rules);
     }
 
     @Override
-    public WatchdogState name() {
+    WatchdogState name() {
         return WatchdogState.INITIALIZING;
     }
 
     @Override
-    public void enter() {
+    void enter() {
         patienceEnds = cluster.now().plus(STANDBY_PATIENCE);
-        deadline = cluster.now().plus(cluster.leader().isPresent() ? Duration.ZERO : patience());
+        setTimer(cluster.leader().isPresent() ? Duration.ZERO : patience());
     }
 
     @Override
-    public Next on(Signal signal) {
+    Next on(Signal signal) {
         return switch (signal) {
             case Signal.Timeout _ -> decide();
-            case Signal.PacketReceived(var from, var id, PeerMessage.Plain plain)
-                    when plain.type() == PeerMessageType.STAND_FOR_COORDINATOR ->
-                    cluster.leader().isPresent() ? Next.stay() : rules.candidacy(from, id);
-            case Signal.PacketReceived(var from, var id, PeerMessage.Plain plain)
-                    when plain.type() == PeerMessageType.DECLARE_COORDINATOR -> {
-                rules.agreeToDeclaration(from, id);
-                yield Next.stay();
-            }
+            case Signal.Candidacy _ when cluster.leader().isPresent() -> Next.stay();
+
             case Signal.PacketReceived _ -> {
                 Next next = rules.standard(signal);
                 yield next.isStay() ? reconsider() : next;
@@ -113,7 +100,7 @@ final class InitializingState implements LocalState {
             waitsForStandbys = true;
             heldBack = true;
             standbys.forEach(node -> cluster.sender().requestInfo(node.id()));
-            deadline = cluster.now().plus(INITIALIZING_TIMER);
+            setTimer(INITIALIZING_TIMER);
             return Next.stay();
         }
         waitsForStandbys = false;
@@ -163,7 +150,7 @@ final class InitializingState implements LocalState {
         boolean first = !heldBack || betterCandidates() == 0;
         heldBack = false;
         if (!first) {
-            deadline = cluster.now().plus(headStart());
+            setTimer(headStart());
         }
         return !first;
     }
@@ -214,10 +201,5 @@ final class InitializingState implements LocalState {
             return designated.get().equals(cluster.localId()) ? 0 : 1;
         }
         return Succession.placeOfLocal(cluster);
-    }
-
-    @Override
-    public MonotonicTime deadline() {
-        return deadline;
     }
 }

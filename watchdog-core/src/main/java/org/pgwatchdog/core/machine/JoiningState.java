@@ -1,35 +1,28 @@
 package org.pgwatchdog.core.machine;
 
-import org.pgwatchdog.core.cluster.Cluster;
 import org.pgwatchdog.core.cluster.CoreLimits;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.message.PeerMessageType;
-import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.WatchdogState;
 
 /// Asks all nodes for their state (`WD_JOINING`, `watchdog_state_machine_joining`; protocol v4, 9.3).
-final class JoiningState implements LocalState {
+final class JoiningState extends LocalState.Timed {
     private static final PeerMessage QUESTION = new PeerMessage.Plain(PeerMessageType.REQUEST_INFO);
 
-    private final CommonRules rules;
-    private final Cluster cluster;
-    private MonotonicTime deadline = MonotonicTime.NEVER;
-
     JoiningState(CommonRules rules) {
-        this.rules = rules;
-        this.cluster = rules.cluster();
+        super(rules);
     }
 
     @Override
-    public WatchdogState name() {
+    WatchdogState name() {
         return WatchdogState.JOINING;
     }
 
     @Override
-    public void enter() {
+    void enter() {
         cluster.forgetLeader();
-        deadline = cluster.now().plus(CoreLimits.STATE_TIMER);
+        setTimer(CoreLimits.STATE_TIMER);
         rules.connectAll();
         cluster.sender().commandToActive(QUESTION, CoreLimits.ELECTION_COMMAND_TIMEOUT);
         askLostNodes();
@@ -47,7 +40,7 @@ final class JoiningState implements LocalState {
     }
 
     @Override
-    public Next on(Signal signal) {
+    Next on(Signal signal) {
         return switch (signal) {
             case Signal.CommandFinished _, Signal.Timeout _ ->
                     Next.to(new InitializingState(rules));
@@ -63,14 +56,7 @@ final class JoiningState implements LocalState {
                 }
                 yield Next.stay();
             }
-            case Signal.PacketReceived(var from, var id, PeerMessage.Plain plain)
-                    when plain.type() == PeerMessageType.STAND_FOR_COORDINATOR ->
-                    rules.candidacy(from, id);
-            case Signal.PacketReceived(var from, var id, PeerMessage.Plain plain)
-                    when plain.type() == PeerMessageType.DECLARE_COORDINATOR -> {
-                rules.agreeToDeclaration(from, id);
-                yield Next.stay();
-            }
+
             case Signal.PacketReceived(_, _, PeerMessage.NodeInformation _) -> {
                 // Once a leader is known, there is nothing left to ask.
                 Next next = rules.standard(signal);
@@ -80,10 +66,5 @@ final class JoiningState implements LocalState {
             }
             default -> rules.standard(signal);
         };
-    }
-
-    @Override
-    public MonotonicTime deadline() {
-        return deadline;
     }
 }

@@ -1,7 +1,6 @@
 package org.pgwatchdog.core.machine;
 
 import java.util.Optional;
-import org.pgwatchdog.core.cluster.Cluster;
 import org.pgwatchdog.core.cluster.CoreLimits;
 import org.pgwatchdog.core.cluster.PendingCommands;
 import org.pgwatchdog.core.cluster.PendingCommands.Ending;
@@ -16,27 +15,25 @@ import org.pgwatchdog.core.model.WatchdogState;
 
 /// The leader (`WD_COORDINATOR`, `watchdog_state_machine_coordinator`; protocol v4, 9.7). It declares itself, sends
 /// beacons, counts its standbys, and holds the VIP as long as quorum and lease permit it.
-final class LeaderState implements LocalState {
-    private final CommonRules rules;
-    private final Cluster cluster;
+final class LeaderState extends LocalState {
+
     private final HandOver handOver;
     private final Restart restart;
     private MonotonicTime beaconDue = MonotonicTime.NEVER;
 
     LeaderState(CommonRules rules) {
-        this.rules = rules;
-        this.cluster = rules.cluster();
+        super(rules);
         this.handOver = new HandOver(rules);
         this.restart = new Restart(cluster);
     }
 
     @Override
-    public WatchdogState name() {
+    WatchdogState name() {
         return WatchdogState.LEADER;
     }
 
     @Override
-    public void enter() {
+    void enter() {
         cluster.local().settled();
         cluster.forgetLeader();
         cluster.forgetStandbys();
@@ -54,7 +51,7 @@ final class LeaderState implements LocalState {
     }
 
     @Override
-    public void exit() {
+    void exit() {
         restart.cancel().ifPresent(why -> rules.signals().add(new Signal.Shutdown(why)));
         handOver.cutShort();
         if (!handOver.isAgreed()) {
@@ -68,7 +65,7 @@ final class LeaderState implements LocalState {
     }
 
     @Override
-    public Next on(Signal signal) {
+    Next on(Signal signal) {
         return switch (signal) {
             case Signal.CommandFinished(var finished) -> commandFinished(finished);
             case Signal.Timeout _ -> {
@@ -105,6 +102,14 @@ final class LeaderState implements LocalState {
                     restart.left(left, detail) ? Next.stay() : handOverInstead();
             case Signal.Resign(var why) -> resign(why);
             case Signal.Beat _ -> beat();
+            case Signal.Candidacy(var from, var id) -> {
+                cluster.sender().reject(from.id(), id);
+                yield Next.stay();
+            }
+            case Signal.Declaration(var from, var id) -> {
+                cluster.sender().error(from.id(), id);
+                yield Next.stay();
+            }
             case Signal.PacketReceived(var from, var id, var message) ->
                     packet(signal, from, id, message);
             default -> rules.standard(signal);
@@ -127,21 +132,12 @@ final class LeaderState implements LocalState {
                 cluster.sender().requestInfo(from.id());
                 yield rules.standard(signal);
             }
-            case PeerMessage.Plain plain -> plain(signal, from, id, plain.type());
+            case PeerMessage.Plain(var type) when type == PeerMessageType.JOIN_COORDINATOR -> {
+                join(from, id);
+                yield Next.stay();
+            }
             default -> rules.standard(signal);
         };
-    }
-
-    private Next plain(Signal signal, RemoteNode from, int id, PeerMessageType type) {
-        switch (type) {
-            case STAND_FOR_COORDINATOR -> cluster.sender().reject(from.id(), id);
-            case DECLARE_COORDINATOR -> cluster.sender().error(from.id(), id);
-            case JOIN_COORDINATOR -> join(from, id);
-            default -> {
-                return rules.standard(signal);
-            }
-        }
-        return Next.stay();
     }
 
     private void join(RemoteNode from, int id) {
@@ -376,7 +372,7 @@ final class LeaderState implements LocalState {
     }
 
     @Override
-    public MonotonicTime deadline() {
+    MonotonicTime deadline() {
         return beaconDue.earlierOf(handOver.deadline()).earlierOf(restart.deadline());
     }
 }

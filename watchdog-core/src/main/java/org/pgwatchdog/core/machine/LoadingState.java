@@ -1,58 +1,43 @@
 package org.pgwatchdog.core.machine;
 
 import java.time.Duration;
-import org.pgwatchdog.core.cluster.Cluster;
 import org.pgwatchdog.core.cluster.CoreLimits;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.message.PeerMessage;
-import org.pgwatchdog.core.message.PeerMessageType;
-import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.WatchdogState;
 
 /// Starts up: gives the other nodes time to connect before this one asks for their state (`WD_LOADING`,
 /// `watchdog_state_machine_loading`; protocol v4, 9.2). A REJECT does not end the process here (deviation 1). An
 /// answer that shows the leader ends the state at once.
-final class LoadingState implements LocalState {
+final class LoadingState extends LocalState.Timed {
     /// How long a majority of nodes that has just started waits for hosts on which no watchdog runs yet, before it
     /// elects a leader. Native nodes do not wait at all.
     private static final Duration LATECOMER_PATIENCE = Duration.ofSeconds(1);
 
-    private final CommonRules rules;
-    private final Cluster cluster;
-    private MonotonicTime deadline = MonotonicTime.NEVER;
-
     LoadingState(CommonRules rules) {
-        this.rules = rules;
-        this.cluster = rules.cluster();
+        super(rules);
     }
 
     @Override
-    public WatchdogState name() {
+    WatchdogState name() {
         return WatchdogState.LOADING;
     }
 
     @Override
-    public void enter() {
-        deadline = cluster.now().plus(CoreLimits.STATE_TIMER);
+    void enter() {
+        setTimer(CoreLimits.STATE_TIMER);
         rules.connectAll();
     }
 
     @Override
-    public Next on(Signal signal) {
+    Next on(Signal signal) {
         return switch (signal) {
             case Signal.Timeout _ -> rules.startOver();
             case Signal.PeerAdmitted _ -> {
                 waitNoLongerThanNeeded();
                 yield everybodyIsHere() ? rules.startOver() : Next.stay();
             }
-            case Signal.PacketReceived(var from, var id, PeerMessage.Plain plain)
-                    when plain.type() == PeerMessageType.STAND_FOR_COORDINATOR ->
-                    rules.candidacy(from, id);
-            case Signal.PacketReceived(var from, var id, PeerMessage.Plain plain)
-                    when plain.type() == PeerMessageType.DECLARE_COORDINATOR -> {
-                rules.agreeToDeclaration(from, id);
-                yield Next.stay();
-            }
+
             case Signal.PacketReceived(_, _, PeerMessage.NodeInformation _) -> {
                 Next next = rules.standard(signal);
                 yield next.isStay() ? heardSomebody() : next;
@@ -82,10 +67,5 @@ final class LoadingState implements LocalState {
     /// Whether every configured node is active, so that there is nothing left to wait for.
     private boolean everybodyIsHere() {
         return cluster.remotes().stream().allMatch(RemoteNode::isActive);
-    }
-
-    @Override
-    public MonotonicTime deadline() {
-        return deadline;
     }
 }

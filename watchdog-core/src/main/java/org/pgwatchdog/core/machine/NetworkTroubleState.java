@@ -1,30 +1,26 @@
 package org.pgwatchdog.core.machine;
 
-import org.pgwatchdog.core.cluster.Cluster;
 import org.pgwatchdog.core.effect.NoticeCode;
-import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.WatchdogState;
 
 /// The host has no usable network (`WD_IN_NW_TROUBLE`; protocol v4, 9.10 and 11.5). A native node exits and takes its
 /// pgpool down. This one drops the VIP and rejoins when the network is back (deviation 1).
-final class NetworkTroubleState implements LocalState {
-    private final CommonRules rules;
-    private final Cluster cluster;
+final class NetworkTroubleState extends LocalState {
+
     private final String why;
 
     NetworkTroubleState(CommonRules rules, String why) {
-        this.rules = rules;
-        this.cluster = rules.cluster();
+        super(rules);
         this.why = why;
     }
 
     @Override
-    public WatchdogState name() {
+    WatchdogState name() {
         return WatchdogState.IN_NETWORK_TROUBLE;
     }
 
     @Override
-    public void enter() {
+    void enter() {
         cluster.out()
                 .error(
                         NoticeCode.NETWORK_TROUBLE,
@@ -35,7 +31,7 @@ final class NetworkTroubleState implements LocalState {
     }
 
     @Override
-    public Next on(Signal signal) {
+    Next on(Signal signal) {
         return switch (signal) {
             case Signal.NetworkUsable _ -> {
                 cluster.out()
@@ -47,10 +43,5 @@ final class NetworkTroubleState implements LocalState {
             case Signal.Shutdown _ -> rules.standard(signal);
             default -> Next.stay();
         };
-    }
-
-    @Override
-    public MonotonicTime deadline() {
-        return MonotonicTime.NEVER;
     }
 }

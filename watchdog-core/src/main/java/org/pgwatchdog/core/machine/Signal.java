@@ -9,8 +9,14 @@ import org.pgwatchdog.core.model.NodeId;
 
 /// What the machine tells the local state (native `WD_EVENTS`; protocol v4, 8.3).
 sealed interface Signal {
-    /// A packet, after [EventIntake] has done what is the same in every state.
+    /// A packet that has no signal of its own, after [EventIntake] has done what is the same in every state.
     record PacketReceived(RemoteNode from, int id, PeerMessage message) implements Signal {}
+
+    /// STAND FOR COORDINATOR: a node asks for the vote. What it asks for is already recorded.
+    record Candidacy(RemoteNode from, int id) implements Signal {}
+
+    /// DECLARE COORDINATOR: a node declares itself the leader.
+    record Declaration(RemoteNode from, int id) implements Signal {}
 
     /// A cluster command of this node ended.
     record CommandFinished(PendingCommands.Finished finished) implements Signal {}

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.pgwatchdog.core.cluster.Cluster;
 import org.pgwatchdog.core.cluster.CoreLimits;
 import org.pgwatchdog.core.cluster.PendingCommands;
 import org.pgwatchdog.core.cluster.RemoteNode;
@@ -20,7 +19,7 @@ import org.pgwatchdog.core.model.WatchdogState;
 /// A candidate (`WD_STAND_FOR_COORDINATOR`, `watchdog_state_machine_standForCord`; protocol v4, 9.5 and table 10.1).
 /// Silence counts as consent after four seconds, as on native nodes; the consent of a majority ends the candidacy
 /// sooner (safety rule S7).
-final class StandForLeaderState implements LocalState {
+final class StandForLeaderState extends LocalState.Timed {
     /// How often a candidate asks the same voter again, each time in a higher term.
     private static final int ASKED_AGAIN_MAX = 3;
 
@@ -28,14 +27,12 @@ final class StandForLeaderState implements LocalState {
     /// has stepped down.
     private static final Duration STALE_VOTER_PAUSE = Duration.ofMillis(50);
 
-    private final CommonRules rules;
-    private final Cluster cluster;
     private final List<NodeId> askedAgain = new ArrayList<>();
     private final Optional<RemoteNode> predecessor;
     private long term;
     private boolean consented;
     private boolean won;
-    private MonotonicTime deadline = MonotonicTime.NEVER;
+
     private MonotonicTime askStaleVotersAt = MonotonicTime.NEVER;
 
     StandForLeaderState(CommonRules rules) {
@@ -44,19 +41,18 @@ final class StandForLeaderState implements LocalState {
 
     /// @param predecessor the leader that hands over and has voted for this node
     StandForLeaderState(CommonRules rules, Optional<RemoteNode> predecessor) {
-        this.rules = rules;
-        this.cluster = rules.cluster();
+        super(rules);
         this.predecessor = predecessor;
     }
 
     @Override
-    public WatchdogState name() {
+    WatchdogState name() {
         return WatchdogState.STANDING_FOR_LEADER;
     }
 
     @Override
-    public void enter() {
-        deadline = cluster.now().plus(CoreLimits.STATE_TIMER);
+    void enter() {
+        setTimer(CoreLimits.STATE_TIMER);
         long given = predecessor.flatMap(RemoteNode::lease).map(LeaseStanding::grants).orElse(0L);
         long accepted = given > cluster.lease().released() ? cluster.voter().standIn(given) : 0;
         if (accepted > 0) {
@@ -94,7 +90,7 @@ final class StandForLeaderState implements LocalState {
     }
 
     @Override
-    public void exit() {
+    void exit() {
         if (!won) {
             cluster.lease().relinquish();
             cluster.lease().releaseTerms();
@@ -102,18 +98,14 @@ final class StandForLeaderState implements LocalState {
     }
 
     @Override
-    public Next on(Signal signal) {
+    Next on(Signal signal) {
         return switch (signal) {
             case Signal.CommandFinished(var finished) -> candidacyEnded(finished.ending());
             case Signal.Timeout _ -> cluster.now().hasReached(deadline) ? lead() : askStaleVoters();
             case Signal.VoteStored _ ->
                     consented || cluster.lease().isElected() ? leadIfOwnVote() : Next.stay();
-            case Signal.PacketReceived(var from, var id, PeerMessage.Plain plain)
-                    when plain.type() == PeerMessageType.STAND_FOR_COORDINATOR ->
-                    rival(from, id);
-            case Signal.PacketReceived(var from, var id, PeerMessage.Plain plain)
-                    when plain.type() == PeerMessageType.DECLARE_COORDINATOR ->
-                    declared(from, id);
+            case Signal.Candidacy(var from, var id) -> rival(from, id);
+            case Signal.Declaration(var from, var id) -> declared(from, id);
             case Signal.PacketReceived(var from, _, PeerMessage.NodeInformation _) -> {
                 Next next = rules.standard(signal);
                 if (next.isStay()) {
@@ -266,7 +258,7 @@ final class StandForLeaderState implements LocalState {
     }
 
     @Override
-    public MonotonicTime deadline() {
+    MonotonicTime deadline() {
         return deadline.earlierOf(askStaleVotersAt);
     }
 }

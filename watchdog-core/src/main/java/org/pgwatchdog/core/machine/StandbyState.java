@@ -3,7 +3,6 @@ package org.pgwatchdog.core.machine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.pgwatchdog.core.cluster.Cluster;
 import org.pgwatchdog.core.cluster.CoreLimits;
 import org.pgwatchdog.core.cluster.PendingCommands.Ending;
 import org.pgwatchdog.core.cluster.RemoteNode;
@@ -20,7 +19,7 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.WatchdogState;
 
 /// A standby of a leader (`WD_STANDBY`, `watchdog_state_machine_standby`; protocol v4, 9.8).
-final class StandbyState implements LocalState {
+final class StandbyState extends LocalState.Timed {
     /// A standby asks its leader for a sign of life after this silence.
     private static final Duration LEADER_SILENCE_ASK = Duration.ofSeconds(20);
 
@@ -30,31 +29,27 @@ final class StandbyState implements LocalState {
     /// Least time between two REQUEST INFO to a silent leader.
     private static final Duration LEADER_SILENCE_ASK_INTERVAL = Duration.ofSeconds(3);
 
-    private final CommonRules rules;
-    private final Cluster cluster;
-    private MonotonicTime deadline = MonotonicTime.NEVER;
     private MonotonicTime nextSilenceQuestion = MonotonicTime.ZERO;
 
     StandbyState(CommonRules rules) {
-        this.rules = rules;
-        this.cluster = rules.cluster();
+        super(rules);
     }
 
     @Override
-    public WatchdogState name() {
+    WatchdogState name() {
         return WatchdogState.STANDBY;
     }
 
     @Override
-    public void enter() {
+    void enter() {
         cluster.local().settled();
         cluster.escalation().disown();
-        deadline = cluster.now().plus(CoreLimits.IDLE_TIMER);
+        setTimer(CoreLimits.IDLE_TIMER);
         join();
     }
 
     @Override
-    public void exit() {
+    void exit() {
         rules.failovers().alone();
     }
 
@@ -68,12 +63,12 @@ final class StandbyState implements LocalState {
     }
 
     @Override
-    public Next on(Signal signal) {
+    Next on(Signal signal) {
         return switch (signal) {
             case Signal.CommandFinished(var finished) -> joinEnded(finished.ending());
             case Signal.Timeout _ -> {
                 if (cluster.now().hasReached(deadline)) {
-                    deadline = cluster.now().plus(CoreLimits.IDLE_TIMER);
+                    setTimer(CoreLimits.IDLE_TIMER);
                     rules.failovers().statusSync().ask(false);
                 }
                 yield checkLeader();
@@ -103,8 +98,14 @@ final class StandbyState implements LocalState {
                 cluster.sender().broadcastService(ClusterServiceCode.SPLIT_BRAIN, Optional.of(id));
                 yield Next.stay();
             }
-            case Signal.PacketReceived(var from, var id, PeerMessage.Plain plain) ->
-                    plain(signal, from, id, plain.type());
+            case Signal.Candidacy(var from, var id) -> candidacy(from, id);
+            case Signal.Declaration(var from, var id) when !cluster.isLeader(from.id()) ->
+                    refuse(from, id);
+            case Signal.PacketReceived(var from, _, PeerMessage.Plain(var type))
+                    when type == PeerMessageType.FAILOVER_END -> {
+                rules.failovers().endHeard(from);
+                yield Next.stay();
+            }
             case Signal.PacketReceived(var from, _, PeerMessage.NodeInformation(var info))
                     when isHandedToUs(from, info) -> {
                 from.hear(info, cluster.now());
@@ -131,37 +132,18 @@ final class StandbyState implements LocalState {
                 && !cluster.voter().isBoundAgainst(cluster.localId());
     }
 
-    private Next plain(Signal signal, RemoteNode from, int id, PeerMessageType type) {
-        return switch (type) {
-            case FAILOVER_END -> {
-                rules.failovers().endHeard(from);
-                yield Next.stay();
-            }
-            case STAND_FOR_COORDINATOR -> {
-                if (isDesignated(from)) {
-                    // The leader steps down for this candidate, but that message is still on its
-                    // way.
-                    cluster.remoteLeader()
-                            .ifPresent(leader -> tellHandOver(leader, "\"" + from.name() + "\""));
-                    cluster.forgetLeader();
-                }
-                if (cluster.leader().isEmpty()) {
-                    rules.support(from, id);
-                    yield Next.to(new ParticipateInElectionState(rules));
-                }
-                refuse(from, id);
-                yield Next.stay();
-            }
-            case DECLARE_COORDINATOR -> {
-                if (cluster.isLeader(from.id())) {
-                    cluster.sender().accept(from.id(), id);
-                } else {
-                    refuse(from, id);
-                }
-                yield Next.stay();
-            }
-            default -> rules.standard(signal);
-        };
+    private Next candidacy(RemoteNode from, int id) {
+        if (isDesignated(from)) {
+            // The leader steps down for this candidate, but that message is still on its way.
+            cluster.remoteLeader()
+                    .ifPresent(leader -> tellHandOver(leader, "\"" + from.name() + "\""));
+            cluster.forgetLeader();
+        }
+        if (cluster.leader().isEmpty()) {
+            rules.support(from, id);
+            return Next.to(new ParticipateInElectionState(rules));
+        }
+        return refuse(from, id);
     }
 
     private void tellHandOver(RemoteNode leader, String successor) {
@@ -181,9 +163,10 @@ final class StandbyState implements LocalState {
     }
 
     /// Refuses a candidate because there is a leader, and asks that leader whether it still leads.
-    private void refuse(RemoteNode from, int id) {
+    private Next refuse(RemoteNode from, int id) {
         cluster.sender().error(from.id(), id);
         cluster.remoteLeader().ifPresent(leader -> cluster.sender().requestInfo(leader.id()));
+        return Next.stay();
     }
 
     private Next joinEnded(Ending ending) {
@@ -251,7 +234,7 @@ final class StandbyState implements LocalState {
     }
 
     @Override
-    public MonotonicTime deadline() {
+    MonotonicTime deadline() {
         Optional<RemoteNode> leader = cluster.remoteLeader();
         MonotonicTime silent =
                 leader.flatMap(RemoteNode::lastReceived)
