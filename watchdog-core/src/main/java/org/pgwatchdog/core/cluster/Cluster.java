@@ -313,6 +313,11 @@ public final class Cluster implements CoreNode {
         return status;
     }
 
+    /// Whether the quorum that was last computed is enough; outdated unless this node leads.
+    public boolean hasQuorum() {
+        return local.quorum().permitsEscalation();
+    }
+
     /// How many consents are enough although other nodes are silent. A majority ends a candidacy (safety rule S7),
     /// and also the declaration of a leader that has won its term.
     public PendingCommands.Quota quota() {
@@ -346,20 +351,13 @@ public final class Cluster implements CoreNode {
         node.membership(why);
         out.info(
                 NoticeCode.MEMBERSHIP_REVOKED,
-                "revoking the membership of node "
-                        + node.id()
-                        + " \""
-                        + node.name()
-                        + "\": "
-                        + why.label());
+                "revoking the membership of " + node.title() + ": " + why.label());
     }
 
     public void restoreMembership(RemoteNode node) {
         if (node.membership() != MembershipStatus.MEMBER) {
             node.membership(MembershipStatus.MEMBER);
-            out.info(
-                    NoticeCode.MEMBERSHIP_RESTORED,
-                    "restoring the membership of node " + node.id() + " \"" + node.name() + "\"");
+            out.info(NoticeCode.MEMBERSHIP_RESTORED, "restoring the membership of " + node.title());
         }
     }
 
@@ -371,6 +369,11 @@ public final class Cluster implements CoreNode {
 
     public void backends(BackendStatuses statuses) {
         backends = statuses;
+    }
+
+    /// The backend that is known as the primary; negative if there is none.
+    public int primary() {
+        return backends().map(BackendStatuses::primaryNodeId).orElse(BackendStatuses.PRIMARY_NONE);
     }
 
     /// Records who decides about the backends, and tells the bridge if that has changed.
@@ -430,6 +433,10 @@ public final class Cluster implements CoreNode {
             }
         }
         return Optional.empty();
+    }
+
+    public boolean isDesignated(NodeId node) {
+        return designatedLeader().filter(node::equals).isPresent();
     }
 
     private Optional<NodeId> unlessInVain(Optional<NodeId> successor) {

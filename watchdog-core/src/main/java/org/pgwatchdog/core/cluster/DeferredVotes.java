@@ -46,9 +46,8 @@ final class DeferredVotes {
         cluster.out()
                 .info(
                         NoticeCode.VOTE_DEFERRED,
-                        "\""
-                                + candidate.name()
-                                + "\" stands for leader; this node cannot vote yet, because its promise to "
+                        candidate.quotedName()
+                                + " stands for leader; this node cannot vote yet, because its promise to "
                                 + voter.boundTo()
                                         .map((NodeId holder) -> "node " + holder)
                                         .orElse("a leader that it may have forgotten")

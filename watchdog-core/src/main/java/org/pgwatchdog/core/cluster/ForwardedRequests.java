@@ -54,6 +54,11 @@ public final class ForwardedRequests {
         forwards.add(new Forward(id, requester, message.type(), new TreeSet<>(targets), deadline));
     }
 
+    /// Sends `message` to the leader, which must be another node.
+    public void toLeader(Requester requester, PeerMessage message) {
+        forward(requester, message, List.of(cluster.remoteLeader().orElseThrow().id()));
+    }
+
     /// Handles a packet that answers a forwarded request.
     ///
     /// @return false if it answers none

@@ -525,7 +525,7 @@ public final class Lease {
 
     /// Says once why a leader with a quorum does not raise the VIP. Its state alone looks as if all were well.
     private void explainIfMissing() {
-        if (held || !cluster.local().quorum().permitsEscalation()) {
+        if (held || !cluster.hasQuorum()) {
             explainMissingAt = MonotonicTime.ZERO;
             return;
         }

@@ -2,12 +2,10 @@ package org.pgwatchdog.core.cluster;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.event.LinkSide;
 import org.pgwatchdog.core.message.ClusterServiceCode;
-import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.model.LostReason;
 import org.pgwatchdog.core.model.MembershipStatus;
 import org.pgwatchdog.core.model.MonotonicTime;
@@ -55,8 +53,11 @@ public final class PeerLiveness {
                 .warn(
                         saidGoodBye ? NoticeCode.PEER_SHUTDOWN : NoticeCode.PEER_LOST,
                         saidGoodBye
-                                ? "remote node \"" + node.name() + "\" is shutting down"
-                                : "remote node \"" + node.name() + "\" is lost: " + reason.label());
+                                ? "remote node " + node.quotedName() + " is shutting down"
+                                : "remote node "
+                                        + node.quotedName()
+                                        + " is lost: "
+                                        + reason.label());
         if (cluster.isLeader(node.id())) {
             cluster.forgetLeader();
         }
@@ -65,7 +66,7 @@ public final class PeerLiveness {
         }
         cluster.forwards().nodeLost(node.id());
         boolean silentEnd = reason == LostReason.NOT_REACHABLE;
-        if (silentEnd && cluster.voter().boundTo().filter(node.id()::equals).isPresent()) {
+        if (silentEnd && cluster.voter().isBoundTo(node.id())) {
             // If its process is dead, another node may lead sooner. A refused connection would
             // prove that.
             connect(node);
@@ -76,14 +77,15 @@ public final class PeerLiveness {
     /// of no change here, except by the ADD NODE of a new connection.
     public void find(RemoteNode node) {
         cluster.out()
-                .info(NoticeCode.PEER_FOUND, "remote node \"" + node.name() + "\" is found again");
-        node.forgetLostReason();
+                .info(
+                        NoticeCode.PEER_FOUND,
+                        "remote node " + node.quotedName() + " is found again");
+
         cluster.restoreMembership(node);
         node.found(cluster.now());
         cluster.sender().service(node.id(), ClusterServiceCode.NODE_APPEARING_FOUND);
         if (!node.knows(cluster.local().state())) {
-            cluster.sender()
-                    .send(node.id(), new PeerMessage.NodeInformation(cluster.localInfo().info()));
+            cluster.sender().sendInfo(node.id());
         }
     }
 
@@ -93,7 +95,7 @@ public final class PeerLiveness {
     public void sendFailed(NodeId id, int commandId) {
         RemoteNode node = cluster.remote(id);
         node.sendFailed();
-        if (node.addCommandId().equals(OptionalInt.of(commandId))) {
+        if (node.wasAddSentAs(commandId)) {
             node.linkClosed(LinkSide.OUTBOUND);
         }
     }
@@ -183,7 +185,7 @@ public final class PeerLiveness {
     private boolean needsProof(RemoteNode node) {
         return node.state() == WatchdogState.LOST
                 && node.lostReason().filter(LostReason.NOT_REACHABLE::equals).isPresent()
-                && cluster.voter().boundTo().filter(node.id()::equals).isPresent()
+                && cluster.voter().isBoundTo(node.id())
                 && !cluster.voter().promiseOutlivesHolder();
     }
 

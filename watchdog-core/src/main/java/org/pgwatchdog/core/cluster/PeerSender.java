@@ -29,7 +29,7 @@ public final class PeerSender {
         this.lastId = firstId;
     }
 
-    public static PeerMessage plain(PeerMessageType type) {
+    private static PeerMessage plain(PeerMessageType type) {
         return new PeerMessage.Plain(type);
     }
 
@@ -65,9 +65,23 @@ public final class PeerSender {
         reply(to, id, plain(PeerMessageType.ERROR));
     }
 
+    /// Answers with ACCEPT or REJECT.
+    public void acceptIf(boolean agreed, NodeId to, int id) {
+        reply(to, id, plain(agreed ? PeerMessageType.ACCEPT : PeerMessageType.REJECT));
+    }
+
     /// Answers with this node's info.
     public void replyInfo(NodeId to, int id) {
-        reply(to, id, new PeerMessage.NodeInformation(cluster.localInfo().info()));
+        reply(to, id, info());
+    }
+
+    /// Sends this node's info unasked.
+    public void sendInfo(NodeId to) {
+        send(to, info());
+    }
+
+    private PeerMessage info() {
+        return new PeerMessage.NodeInformation(cluster.localInfo().info());
     }
 
     public void requestInfo(NodeId from) {
@@ -95,7 +109,7 @@ public final class PeerSender {
 
     /// Sends this node's info to every reachable node that is not lost.
     public void announce() {
-        broadcast(new PeerMessage.NodeInformation(cluster.localInfo().info()));
+        broadcast(info());
     }
 
     /// Sends a service message with a fresh id.
@@ -131,7 +145,7 @@ public final class PeerSender {
 
     /// Sends this node's info to all active nodes that understand votes and promises.
     public void announceToVoters() {
-        PeerMessage news = new PeerMessage.NodeInformation(cluster.localInfo().info());
+        PeerMessage news = info();
         int id = freshId();
         for (RemoteNode node : cluster.remotes()) {
             if (node.isReachable() && node.isActive() && node.lease().isPresent()) {

@@ -74,25 +74,23 @@ public final class PendingCommands {
         if (type == PeerMessageType.REJECT || type == PeerMessageType.ERROR) {
             return end(command, new Ending.Rejected(from, type == PeerMessageType.ERROR));
         }
-        command.accept(from);
-        return command.isAnswered() || quota.isReached(command)
-                ? end(command, new Ending.AllReplied())
-                : Optional.empty();
+        return accept(command, from, quota);
     }
 
     /// Counts a node as agreeing to a command of this type because of what it did, not because of a reply.
     ///
     /// @return the command if that ended it
     public Optional<Finished> agreed(NodeId node, PeerMessageType type, Quota quota) {
-        for (Command command : pending) {
-            if (command.type() == type && command.awaits(node)) {
-                command.accept(node);
-                return command.isAnswered() || quota.isReached(command)
-                        ? end(command, new Ending.AllReplied())
-                        : Optional.empty();
-            }
-        }
-        return Optional.empty();
+        return ofType(type)
+                .filter(command -> command.awaits(node))
+                .flatMap(command -> accept(command, node, quota));
+    }
+
+    private Optional<Finished> accept(Command command, NodeId node, Quota quota) {
+        command.accept(node);
+        return command.isAnswered() || quota.isReached(command)
+                ? end(command, new Ending.AllReplied())
+                : Optional.empty();
     }
 
     /// Ends the command of this type as agreed, because enough nodes have shown their consent by what they did,

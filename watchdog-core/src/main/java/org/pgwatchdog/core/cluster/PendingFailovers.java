@@ -99,8 +99,7 @@ public final class PendingFailovers {
 
     /// Records that a failover has ended, whichever node carried it out.
     public void ended(DatabaseEventId id) {
-        underWay.removeIf(operation -> operation.id().equals(id));
-        started.remove(id);
+        withdraw(id);
         forgetUnfinished(id);
         if (past.contains(id)) {
             return;

@@ -1,10 +1,10 @@
 package org.pgwatchdog.core.cluster;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.message.GuardedDatabases;
@@ -72,7 +72,7 @@ public final class PrimaryGuard {
 
     /// Handles the end of a database, or of the attempt to end it.
     public void ended(int backend, boolean done, String detail) {
-        ending = without(ending, backend);
+        ending = ending.stream().filter(other -> other != backend).toList();
         if (done) {
             cluster.out()
                     .info(
@@ -97,8 +97,7 @@ public final class PrimaryGuard {
         cluster.remoteLeader()
                 .filter(RemoteNode::isExtended)
                 .filter(RemoteNode::isReachable)
-                .ifPresent(leader ->
-                        cluster.sender().replyInfo(leader.id(), cluster.sender().freshId()));
+                .ifPresent(leader -> cluster.sender().sendInfo(leader.id()));
     }
 
     // What the leader permits.
@@ -184,7 +183,7 @@ public final class PrimaryGuard {
     private void end(List<Integer> backends, boolean orderly) {
         for (int backend : backends) {
             if (guarded.contains(backend) && !ending.contains(backend) && !isHeld(backend)) {
-                ending = with(ending, backend);
+                ending = Stream.concat(ending.stream(), Stream.of(backend)).toList();
                 cluster.out()
                         .warn(
                                 NoticeCode.PRIMARY_FENCED,
@@ -215,20 +214,5 @@ public final class PrimaryGuard {
 
     private boolean isHeld(int backend) {
         return report().filter(said -> said.holds(backend)).isPresent();
-    }
-
-    private static List<Integer> without(List<Integer> list, int backend) {
-        return list.contains(backend)
-                ? list.stream().filter(other -> other != backend).toList()
-                : list;
-    }
-
-    private static List<Integer> with(List<Integer> list, int backend) {
-        if (list.contains(backend)) {
-            return list;
-        }
-        List<Integer> longer = new ArrayList<>(list);
-        longer.add(backend);
-        return List.copyOf(longer);
     }
 }

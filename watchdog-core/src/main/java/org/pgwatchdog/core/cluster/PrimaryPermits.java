@@ -388,8 +388,7 @@ public final class PrimaryPermits {
     }
 
     private int primary() {
-        int primary = cluster.backends().map(BackendStatuses::primaryNodeId).orElse(NONE);
-        return primary >= 0 ? primary : NONE;
+        return Math.max(cluster.primary(), NONE);
     }
 
     private boolean isAttached(int backend) {

@@ -2,7 +2,6 @@ package org.pgwatchdog.core.cluster;
 
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.event.LinkSide;
 import org.pgwatchdog.core.message.GuardedDatabases;
@@ -76,6 +75,10 @@ public final class RemoteNode {
         return state.isActive();
     }
 
+    public boolean standsOrLeads() {
+        return state == WatchdogState.STANDING_FOR_LEADER || state == WatchdogState.LEADER;
+    }
+
     /// The priority it last announced; 1, the native default, before it said anything.
     public int priority() {
         return info == null ? 1 : info.priority();
@@ -110,6 +113,16 @@ public final class RemoteNode {
                 : info.nodeName();
     }
 
+    /// Its name as messages show it.
+    public String quotedName() {
+        return "\"" + name() + "\"";
+    }
+
+    /// Its id and name as messages show them.
+    public String title() {
+        return "node " + id() + " " + quotedName();
+    }
+
     public boolean understandsReload() {
         return info != null && info.understandsReload();
     }
@@ -126,6 +139,21 @@ public final class RemoteNode {
     /// Its votes, promises and claims; empty for a native node and for one without leases.
     public Optional<LeaseStanding> lease() {
         return extension().flatMap(PeerExtension::lease);
+    }
+
+    /// The term in which it leads or stands; 0 if none.
+    public long claimedTerm() {
+        return lease().map(LeaseStanding::claim).orElse(0L);
+    }
+
+    /// The same, but only if a majority has elected it.
+    public long electedTerm() {
+        return lease().filter(LeaseStanding::elected).map(LeaseStanding::claim).orElse(0L);
+    }
+
+    /// The term in which it, stepping down, has voted for its successor; 0 if it has not.
+    public long grantedTerm() {
+        return lease().map(LeaseStanding::grants).orElse(0L);
     }
 
     /// The databases that it guards; empty if it guards none.
@@ -270,10 +298,6 @@ public final class RemoteNode {
         return state == WatchdogState.LOST && lostReason == LostReason.LIFECHECK;
     }
 
-    void forgetLostReason() {
-        lostReason = null;
-    }
-
     void lostFor(LostReason reason) {
         lostReason = reason;
     }
@@ -366,9 +390,9 @@ public final class RemoteNode {
         return outboundPending && now.since(lastAttempt).compareTo(CONNECT_PATIENCE) >= 0;
     }
 
-    /// The id of the ADD NODE sent on the present outbound connection.
-    public OptionalInt addCommandId() {
-        return addCommandId == null ? OptionalInt.empty() : OptionalInt.of(addCommandId);
+    /// Whether the ADD NODE on the present outbound connection had this id.
+    public boolean wasAddSentAs(int commandId) {
+        return addCommandId != null && addCommandId == commandId;
     }
 
     public void addSent(int commandId) {

@@ -2,7 +2,6 @@ package org.pgwatchdog.core.cluster;
 
 import java.util.List;
 import java.util.Optional;
-import org.pgwatchdog.core.message.LeaseStanding;
 import org.pgwatchdog.core.message.Standing;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.MembershipStatus;
@@ -42,11 +41,7 @@ final class Snapshots {
         if (cluster.leadsLocally()) {
             return cluster.lease().electedTerm();
         }
-        return cluster.remoteLeader()
-                .flatMap(RemoteNode::lease)
-                .filter(LeaseStanding::elected)
-                .map(LeaseStanding::claim)
-                .orElse(0L);
+        return cluster.remoteLeader().map(RemoteNode::electedTerm).orElse(0L);
     }
 
     private static QuorumStatus quorum(Cluster cluster, Optional<Standing> leaderStanding) {

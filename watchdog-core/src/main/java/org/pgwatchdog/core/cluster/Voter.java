@@ -173,6 +173,10 @@ public final class Voter {
                 .filter(_ -> isOn() && cluster.rules().binds(cluster.now(), boundUntil));
     }
 
+    boolean isBoundTo(NodeId node) {
+        return boundTo().filter(node::equals).isPresent();
+    }
+
     private boolean isDelayed() {
         return startupDelay.hasSuspects()
                 && cluster.rules().binds(cluster.now(), startupDelay.until());
@@ -214,7 +218,7 @@ public final class Voter {
         cluster.out()
                 .info(
                         NoticeCode.VOTE_CAST,
-                        "voting for \"" + candidate.name() + "\" in term " + term);
+                        "voting for " + candidate.quotedName() + " in term " + term);
         support(record.voted(term, candidate.id(), length), candidate, id, true);
         return Answer.GIVEN;
     }
@@ -296,9 +300,8 @@ public final class Voter {
         support(next, leader, id, false);
         if (startupDelay.clear(leader.id())) {
             // The new promise outlasts a forgotten one to the same leader, because a leader never
-            // relies on more than its
-            // current beacon asks for. Without this, the cluster could not replace it for the rest
-            // of the delay.
+            // relies on more than its current beacon asks for. Without this, the cluster could not
+            // replace it for the rest of the delay.
             startupDelay.end();
         }
     }
@@ -388,7 +391,7 @@ public final class Voter {
     ///
     /// @return true if that changed anything
     public boolean died(RemoteNode node) {
-        boolean ours = boundTo().filter(node.id()::equals).isPresent();
+        boolean ours = isBoundTo(node.id());
         boolean lingers = ours ? record.lingers() : addressMayLinger(node);
         return cluster.rules().deathFrees(lingers) && freeFrom(node.id());
     }
@@ -453,7 +456,7 @@ public final class Voter {
         if (parted) {
             outgoingLeaderEnded();
         }
-        boolean ours = boundTo().filter(node::equals).isPresent();
+        boolean ours = isBoundTo(node);
         if (ours) {
             boundUntil = MonotonicTime.ZERO;
         }
@@ -481,7 +484,7 @@ public final class Voter {
         if (parted) {
             outgoingLeaderEnded();
         }
-        boolean ours = boundTo().filter(node.id()::equals).isPresent();
+        boolean ours = isBoundTo(node.id());
         boolean free = ours && hasReleased(said, record.term()) && freeFrom(node.id());
         return free || parted || last || (ours && !free && handsOver(node));
     }
@@ -557,8 +560,7 @@ public final class Voter {
             if (answer == Answer.SPENT || answer == Answer.STALE) {
                 // The candidate learns from it how this node has voted meanwhile, and asks again in
                 // a higher term.
-                PeerMessage news = new PeerMessage.NodeInformation(cluster.localInfo().info());
-                cluster.sender().send(question.candidate().id(), news);
+                cluster.sender().sendInfo(question.candidate().id());
             }
         }
     }

@@ -63,7 +63,7 @@ final class ActiveState implements LegacyState {
         MonotonicTime held = node.quorum().heldUntil();
         leaseEnds = leaseEnds.earlierOf(held);
         announceLease();
-        node.asks().round(PacketKind.DECLARE_NEW_MASTER, node.members().live());
+        node.asks().round(PacketKind.DECLARE_NEW_MASTER);
         node.vip().up();
     }
 

@@ -52,12 +52,7 @@ final class BackendEvents {
 
     /// Handles a request of the local bridge.
     void wanted(long ticket, FailoverRequest request) {
-        boolean joined =
-                switch (node.phase()) {
-                    case STANDBY, CANDIDATE, ACTIVE -> true;
-                    case INIT, DOWN, LEAVING -> false;
-                };
-        if (!joined || isBusy()) {
+        if (!node.takesPart() || isBusy()) {
             answer(ticket, FailoverResult.TRANSITION);
             return;
         }

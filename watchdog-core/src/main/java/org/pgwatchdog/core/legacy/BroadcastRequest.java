@@ -88,23 +88,12 @@ final class BroadcastRequest {
 
     /// Whether the request was agreed to. True if no node could be reached.
     boolean isAgreed() {
-        boolean asked = false;
-        boolean any = false;
-        boolean none = true;
-        for (Reply reply : replies) {
-            switch (reply.verdict()) {
-                case AGREED -> {
-                    asked = true;
-                    any = true;
-                }
-                case REFUSED, FAILED -> {
-                    asked = true;
-                    none = false;
-                }
-                case UNREACHED -> {}
-            }
-        }
-        return !asked || (allMustAgree ? none : any);
+        boolean dissent = has(Verdict.REFUSED) || has(Verdict.FAILED);
+        return !dissent || (!allMustAgree && has(Verdict.AGREED));
+    }
+
+    private boolean has(Verdict verdict) {
+        return replies.stream().anyMatch(reply -> reply.verdict() == verdict);
     }
 
     /// The nodes that agreed.
@@ -132,7 +121,7 @@ final class BroadcastRequest {
 
     /// Whether a node answered with a refusal.
     boolean isRefused() {
-        return replies.stream().anyMatch(reply -> reply.verdict() == Verdict.REFUSED);
+        return has(Verdict.REFUSED);
     }
 
     /// The replies of the nodes that refused.

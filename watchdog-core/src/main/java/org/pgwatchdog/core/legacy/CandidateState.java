@@ -40,7 +40,7 @@ final class CandidateState implements LegacyState {
         for (Member member : node.members().others()) {
             member.forgetVouching();
         }
-        round = node.asks().round(PacketKind.STAND_FOR_MASTER, node.members().live());
+        round = node.asks().round(PacketKind.STAND_FOR_MASTER);
         census =
                 node.asks()
                         .round(

@@ -52,7 +52,12 @@ final class Exchanges {
                 .anyMatch(one -> one.member() == member && one.kind() == kind);
     }
 
-    /// Sends a request that describes this node to all `targets`.
+    /// Sends a request that describes this node to all nodes that take part.
+    BroadcastRequest round(PacketKind kind) {
+        return round(kind, node.members().live());
+    }
+
+    /// The same to all `targets`.
     BroadcastRequest round(PacketKind kind, List<Member> targets) {
         return round(kind, node.describe(kind), targets);
     }

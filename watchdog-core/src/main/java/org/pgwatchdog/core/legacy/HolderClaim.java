@@ -27,7 +27,7 @@ final class HolderClaim {
     }
 
     void declare() {
-        declaring = node.asks().round(PacketKind.DECLARE_LOCK_HOLDER, node.members().live());
+        declaring = node.asks().round(PacketKind.DECLARE_LOCK_HOLDER);
     }
 
     void drop() {

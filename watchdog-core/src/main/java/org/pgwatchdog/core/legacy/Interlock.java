@@ -90,20 +90,13 @@ final class Interlock {
         if (!node.config().interlock()) {
             step = Step.WORK;
             carryOut(wanted, Locks.commandsOf(wanted));
-        } else if (!takesPart()) {
+        } else if (!node.takesPart()) {
             step = Step.WORK;
             carryOut(wanted, List.of());
         } else {
             go(Step.CONTACT);
-            contact = node.asks().round(PacketKind.INFO_REQ, node.members().live());
+            contact = node.asks().round(PacketKind.INFO_REQ);
         }
-    }
-
-    private boolean takesPart() {
-        return switch (node.phase()) {
-            case STANDBY, CANDIDATE, ACTIVE -> true;
-            case INIT, DOWN, LEAVING -> false;
-        };
     }
 
     private void go(Step next) {
@@ -185,7 +178,7 @@ final class Interlock {
         Step before;
         do {
             before = step;
-            if (step != Step.IDLE && step != Step.WORK && !takesPart()) {
+            if (step != Step.IDLE && step != Step.WORK && !node.takesPart()) {
                 leave();
             }
             switch (step) {
@@ -225,7 +218,7 @@ final class Interlock {
             announce();
         } else if (contact == null && node.now().hasReached(nextTry)) {
             nextTry = MonotonicTime.NEVER;
-            contact = node.asks().round(PacketKind.INFO_REQ, node.members().live());
+            contact = node.asks().round(PacketKind.INFO_REQ);
         }
     }
 
@@ -233,7 +226,7 @@ final class Interlock {
         contact = null;
         locks.setAll();
         self().interlocking(true);
-        tellAll(PacketKind.START_INTERLOCK);
+        node.asks().round(PacketKind.START_INTERLOCK);
         go(Step.HOLDER);
     }
 
@@ -271,7 +264,7 @@ final class Interlock {
             locks.clear();
         } else if (node.members().master().isPresent()
                 && node.now().hasReached(began.plus(HOLDER_PATIENCE))) {
-            standing = node.asks().round(PacketKind.STAND_FOR_LOCK_HOLDER, node.members().live());
+            standing = node.asks().round(PacketKind.STAND_FOR_LOCK_HOLDER);
         }
     }
 
@@ -287,7 +280,7 @@ final class Interlock {
             self().lockHolder(true);
             afterHolder();
         } else {
-            tellAll(PacketKind.RESIGN_LOCK_HOLDER);
+            node.asks().round(PacketKind.RESIGN_LOCK_HOLDER);
             nextTry = node.now().plus(INTERLOCK_STEP);
         }
     }
@@ -345,12 +338,12 @@ final class Interlock {
     private void finishWork() {
         carrying = false;
         commanding = false;
-        if (!node.config().interlock() || !takesPart() || !self().interlocking()) {
+        if (!node.config().interlock() || !node.takesPart() || !self().interlocking()) {
             leave();
             return;
         }
         self().interlocking(false);
-        tellAll(PacketKind.END_INTERLOCK);
+        node.asks().round(PacketKind.END_INTERLOCK);
         go(Step.END);
     }
 
@@ -362,7 +355,7 @@ final class Interlock {
         if (late || !locks.isSet(InterlockLock.END)) {
             if (self().lockHolder()) {
                 self().lockHolder(false);
-                tellAll(PacketKind.RESIGN_LOCK_HOLDER);
+                node.asks().round(PacketKind.RESIGN_LOCK_HOLDER);
             }
             node.members().all().forEach(Member::forgetFlags);
             leave();
@@ -386,10 +379,6 @@ final class Interlock {
         return node.members().live().stream()
                 .filter(member -> !member.isSuspect())
                 .allMatch(member -> member.interlocking() == on);
-    }
-
-    private void tellAll(PacketKind kind) {
-        node.asks().round(kind, node.members().live());
     }
 
     private Member self() {

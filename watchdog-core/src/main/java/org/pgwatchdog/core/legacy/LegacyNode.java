@@ -204,6 +204,14 @@ final class LegacyNode implements CoreNode {
         phase = newPhase;
     }
 
+    /// Whether this node takes part in backend events.
+    boolean takesPart() {
+        return switch (phase) {
+            case STANDBY, CANDIDATE, ACTIVE -> true;
+            case INIT, DOWN, LEAVING -> false;
+        };
+    }
+
     /// Whether this node has asked all nodes it knows which one is active, and so may vote.
     boolean isAcquainted() {
         return acquainted;

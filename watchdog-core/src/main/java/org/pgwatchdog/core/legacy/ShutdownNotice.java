@@ -27,7 +27,7 @@ final class ShutdownNotice {
         }
         BroadcastRequest said = round;
         if (said == null) {
-            said = node.asks().round(PacketKind.SERVER_DOWN, node.members().live());
+            said = node.asks().round(PacketKind.SERVER_DOWN);
             round = said;
             patience = node.now().plus(LEAVE_PATIENCE);
         }

@@ -164,9 +164,7 @@ final class BackendStatusSync {
 
     /// Whether this leader has a quorum with leases, but no majority has told it yet what it knows.
     boolean isAsking() {
-        return asksMajority()
-                && cluster.local().quorum().permitsEscalation()
-                && cluster.lease().electedTerm() > gatheredIn;
+        return asksMajority() && cluster.hasQuorum() && cluster.lease().electedTerm() > gatheredIn;
     }
 
     /// Whether the known backend status is reliable enough for decisions.
@@ -187,7 +185,7 @@ final class BackendStatusSync {
             watch();
             return false;
         }
-        if (!cluster.local().quorum().permitsEscalation()) {
+        if (!cluster.hasQuorum()) {
             return false;
         }
         boolean asking = isAsking();
@@ -400,10 +398,7 @@ final class BackendStatusSync {
     /// Keeps the known primary if the leader names none, as long as it is not down. A native leader names none while
     /// its primary is in quarantine or not looked for yet (protocol v4, 12.6; native `sync_backend_from_watchdog`).
     private BackendStatuses withKnownPrimary(BackendStatuses heard) {
-        int known =
-                cluster.backends()
-                        .map(BackendStatuses::primaryNodeId)
-                        .orElse(BackendStatuses.PRIMARY_NONE);
+        int known = cluster.primary();
         boolean keep =
                 heard.primaryNodeId() < 0
                         && known >= 0

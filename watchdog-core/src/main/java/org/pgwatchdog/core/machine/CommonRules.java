@@ -152,13 +152,8 @@ final class CommonRules {
     private void plain(RemoteNode from, int id, PeerMessageType type) {
         switch (type) {
             case REQUEST_INFO -> cluster.sender().replyInfo(from.id(), id);
-            case JOIN_COORDINATOR -> {
-                if (cluster.leadsLocally()) {
-                    cluster.sender().accept(from.id(), id);
-                } else {
-                    cluster.sender().reject(from.id(), id);
-                }
-            }
+            case JOIN_COORDINATOR ->
+                    cluster.sender().acceptIf(cluster.leadsLocally(), from.id(), id);
             case ASK_FOR_POOL_CONFIG -> {
                 // An empty list of backends crashes a native leader (protocol v4, 17.4): do not
                 // answer then.
@@ -184,9 +179,9 @@ final class CommonRules {
                         NoticeCode.MALFORMED_MESSAGE,
                         "ignoring an invalid "
                                 + message.type().label()
-                                + " of \""
-                                + from.name()
-                                + "\": "
+                                + " of "
+                                + from.quotedName()
+                                + ": "
                                 + message.reason());
         if (message.type() == PeerMessageType.GET_LEADER_DATA) {
             cluster.sender().error(from.id(), id);
@@ -223,9 +218,8 @@ final class CommonRules {
             cluster.out()
                     .warn(
                             NoticeCode.LEADER_CHANGED,
-                            "\""
-                                    + from.name()
-                                    + "\" is no longer the leader: it is "
+                            from.quotedName()
+                                    + " is no longer the leader: it is "
                                     + from.state().label());
             cluster.forgetLeader();
             return startOver();
@@ -254,7 +248,9 @@ final class CommonRules {
                     yield Next.stay();
                 }
                 cluster.out()
-                        .info(NoticeCode.RESIGNED, "the leader \"" + from.name() + "\" steps down");
+                        .info(
+                                NoticeCode.RESIGNED,
+                                "the leader " + from.quotedName() + " steps down");
                 yield startOver();
             }
             case SPLIT_BRAIN -> {
@@ -264,16 +260,15 @@ final class CommonRules {
             }
             case NEEDS_ELECTION -> {
                 cluster.out()
-                        .info(NoticeCode.RESIGNED, "\"" + from.name() + "\" asks for an election");
+                        .info(NoticeCode.RESIGNED, from.quotedName() + " asks for an election");
                 yield startOver();
             }
             case INVALID_VERSION -> {
                 cluster.out()
                         .warn(
                                 NoticeCode.PEER_REFUSED_US,
-                                "\""
-                                        + from.name()
-                                        + "\" calls this node's version invalid; a native node would exit, this one goes on");
+                                from.quotedName()
+                                        + " calls this node's version invalid; a native node would exit, this one goes on");
                 yield Next.stay();
             }
             case REQUIRE_RELOAD -> {
@@ -285,7 +280,7 @@ final class CommonRules {
                 cluster.out()
                         .warn(
                                 NoticeCode.PEER_LOST_US,
-                                "\"" + from.name() + "\" says it has lost this node");
+                                from.quotedName() + " says it has lost this node");
                 signals.add(new Signal.RemoteLostUs(from));
                 yield Next.stay();
             }
@@ -294,7 +289,7 @@ final class CommonRules {
                 cluster.out()
                         .info(
                                 NoticeCode.PEER_FOUND_US,
-                                "\"" + from.name() + "\" says it has found this node");
+                                from.quotedName() + " says it has found this node");
                 signals.add(new Signal.RemoteFoundUs(from));
                 yield Next.stay();
             }
@@ -344,26 +339,19 @@ final class CommonRules {
     private boolean isBarredByPause(RemoteNode from) {
         return cluster.pause().paused()
                 && from.lease().isPresent()
-                && cluster.designatedLeader().filter(from.id()::equals).isEmpty();
+                && !cluster.isDesignated(from.id());
     }
 
     /// Gives a candidate this node's vote, now or once an older promise is over; or tells it why not.
     void support(RemoteNode from, int id) {
         switch (cluster.voter().vote(from, id)) {
             case GIVEN, LATER -> {}
-            case STALE ->
-                    cluster.sender()
-                            .send(
-                                    from.id(),
-                                    new PeerMessage.NodeInformation(cluster.localInfo().info()));
+            case STALE -> cluster.sender().sendInfo(from.id());
             case SPENT -> {
                 if (isVoteInUse()) {
                     cluster.sender().reject(from.id(), id);
                 } else {
-                    cluster.sender()
-                            .send(
-                                    from.id(),
-                                    new PeerMessage.NodeInformation(cluster.localInfo().info()));
+                    cluster.sender().sendInfo(from.id());
                 }
             }
         }
@@ -377,9 +365,7 @@ final class CommonRules {
                 .votedFor()
                 .filter(node -> !node.equals(cluster.localId()))
                 .map(cluster::remote)
-                .filter(node ->
-                        node.state() == WatchdogState.STANDING_FOR_LEADER
-                                || node.state() == WatchdogState.LEADER)
+                .filter(RemoteNode::standsOrLeads)
                 .isPresent();
     }
 

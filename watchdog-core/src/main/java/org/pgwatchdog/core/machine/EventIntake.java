@@ -192,13 +192,9 @@ final class EventIntake {
             lose(from, LostReason.SHUTDOWN);
             return;
         }
-        if (message instanceof PeerMessage.Unknown) {
-            return;
-        }
-        if (refusesUs(from, id, message)) {
-            return;
-        }
-        if (answersQuestion(from, id, message)) {
+        if (message instanceof PeerMessage.Unknown
+                || refusesUs(from, id, message)
+                || answersQuestion(from, id, message)) {
             return;
         }
         leases.heard(from, id, message);
@@ -254,19 +250,13 @@ final class EventIntake {
     /// Whether this is a REJECT of this node's ADD NODE. Native nodes exit if they get it while loading; this node
     /// logs it and tries again (deviation 1).
     private boolean refusesUs(RemoteNode from, int id, PeerMessage message) {
-        boolean refused =
-                message.type() == PeerMessageType.REJECT
-                        && from.addCommandId().isPresent()
-                        && from.addCommandId().getAsInt() == id;
+        boolean refused = message.type() == PeerMessageType.REJECT && from.wasAddSentAs(id);
         if (refused) {
             cluster.out()
                     .error(
                             NoticeCode.PEER_REFUSED_US,
-                            "node "
-                                    + from.id()
-                                    + " \""
-                                    + from.name()
-                                    + "\" refuses this node's ADD NODE: compare wd_authkey,"
+                            from.title()
+                                    + " refuses this node's ADD NODE: compare wd_authkey,"
                                     + " hostname"
                                     + cluster.localId()
                                     + ", wd_port"

@@ -15,7 +15,6 @@ import org.pgwatchdog.core.message.FailoverKind;
 import org.pgwatchdog.core.message.FailoverOperation;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.PeerMessage;
-import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.DatabaseEventId;
 import org.pgwatchdog.core.model.MonotonicTime;
 
@@ -64,11 +63,10 @@ final class FailoverDispatch {
     void order(FailoverOperation operation, Optional<Duration> resume) {
         Effect.RunFailover order = new Effect.RunFailover(operation, resume);
         if (cluster.lease().isOn()) {
-            waiting.add(new Order(order, cluster.now(), primary()));
+            waiting.add(new Order(order, cluster.now(), cluster.primary()));
             if (resume.isPresent()) {
                 // The last leader may have replaced the primary already, so that one must get no
-                // new
-                // permit.
+                // new permit.
                 var _ = mayReplace(operation);
             }
             next();
@@ -100,7 +98,7 @@ final class FailoverDispatch {
                 .filter(this::isForStandby)
                 .forEach(order ->
                         giveUp(order, "the backend was a standby then, and is the primary now"));
-        boolean alone = !cluster.local().quorum().permitsEscalation() && !cluster.lease().permits();
+        boolean alone = !cluster.hasQuorum() && !cluster.lease().permits();
         if (begunWithQuorum && (alone || begunIn != cluster.lease().electedTerm())) {
             leaveToNextLeader();
         }
@@ -126,12 +124,6 @@ final class FailoverDispatch {
         return cluster.permits().mayReplace(operation.request());
     }
 
-    private int primary() {
-        return cluster.backends()
-                .map(BackendStatuses::primaryNodeId)
-                .orElse(BackendStatuses.PRIMARY_NONE);
-    }
-
     /// Whether a failover was decided to detach a standby that has become the primary since. Who still cannot reach it asks
     /// again.
     private boolean isForStandby(Order order) {
@@ -140,8 +132,8 @@ final class FailoverDispatch {
                 && request.kind() == FailoverKind.DEGENERATE
                 && !request.has(FailoverRequest.PROMOTE)
                 && !request.has(FailoverRequest.CONFIRMED)
-                && order.primary() != primary()
-                && request.backendIds().contains(primary())
+                && order.primary() != cluster.primary()
+                && request.backendIds().contains(cluster.primary())
                 && !cluster.pendingFailovers().begun().contains(order.operation());
     }
 
@@ -190,7 +182,7 @@ final class FailoverDispatch {
         boolean needsNobody =
                 !cluster.config().failover().whenQuorumExists()
                         || request.has(FailoverRequest.CONFIRMED);
-        return cluster.local().quorum().permitsEscalation()
+        return cluster.hasQuorum()
                 ? cluster.lease().permits()
                         && !cluster.witness().holdsBack()
                         && !statusSync.isAsking()
@@ -201,7 +193,7 @@ final class FailoverDispatch {
     void started(DatabaseEventId id) {
         if (cluster.pendingFailovers().started(id)) {
             FailoverOperation operation = cluster.pendingFailovers().find(id).orElseThrow();
-            begunWithQuorum = cluster.local().quorum().permitsEscalation();
+            begunWithQuorum = cluster.hasQuorum();
             begunIn = cluster.lease().electedTerm();
             cluster.out()
                     .info(

@@ -28,7 +28,7 @@ import org.pgwatchdog.core.model.WatchdogState;
 /// Unlike a native leader it looks at the backend status first. A request for something that is already done or in
 /// progress is answered WILL BE DONE without a vote, so that a late request does not start the failover again.
 final class FailoverRequests {
-    /// Time to read those old events. Nothing is decided about backends meanwhile.
+    /// Time in which a leader that was frozen reads the old events in its queue. Nothing is decided about backends meanwhile.
     private static final Duration CATCH_UP = Duration.ofSeconds(2);
 
     private final Cluster cluster;
@@ -61,7 +61,7 @@ final class FailoverRequests {
         }
         boolean interlocked = asked.has(FailoverRequest.WITHOUT_FLAGS);
         FailoverRequest request = interlocked ? InterlockedNatives.confirmed(asked) : asked;
-        FailoverResult answer = decide(request, from.id(), "\"" + from.name() + "\"");
+        FailoverResult answer = decide(request, from.id(), from.quotedName());
         if (answer == FailoverResult.BUILDING_CONSENSUS) {
             cluster.out().add(new Effect.ResubmitQuarantined());
         }
@@ -92,12 +92,10 @@ final class FailoverRequests {
                     .info(
                             NoticeCode.FAILOVER_DECIDED,
                             "asking the leader to " + request.inWords() + ": " + reason);
-            List<NodeId> leader = cluster.remoteLeader().map(RemoteNode::id).stream().toList();
             cluster.forwards()
-                    .forward(
+                    .toLeader(
                             new ForwardedRequests.Requester.Bridge(ticket),
-                            new PeerMessage.FailoverCommand(request),
-                            leader);
+                            new PeerMessage.FailoverCommand(request));
             if (cluster.remoteLeader().filter(RemoteNode::isInterlocked).isPresent()) {
                 statusSync.watchLeader();
             }
@@ -136,7 +134,7 @@ final class FailoverRequests {
     /// Whether this node is sure to be the leader still. With standbys but without a lease it may have been replaced
     /// without knowing it yet.
     private boolean isStillElected() {
-        return cluster.lease().permits() || !cluster.local().quorum().permitsEscalation();
+        return cluster.lease().permits() || !cluster.hasQuorum();
     }
 
     /// This node was frozen: its votes are old, and so are the requests that wait. It may have missed what its leader said about
@@ -310,7 +308,7 @@ final class FailoverRequests {
     /// requested again.
     private boolean mayFinish() {
         return cluster.config().failover().canExecute()
-                && cluster.local().quorum().permitsEscalation()
+                && cluster.hasQuorum()
                 && !statusSync.isAsking();
     }
 
@@ -367,7 +365,7 @@ final class FailoverRequests {
     void leads() {
         statusSync.lead();
         cluster.role(PoolRole.LEADER);
-        restoreAndResume(cluster.local().quorum().permitsEscalation());
+        restoreAndResume(cluster.hasQuorum());
     }
 
     void quorumIs(boolean present) {

@@ -124,11 +124,9 @@ final class HandOver {
         cluster.out()
                 .info(
                         NoticeCode.SWITCHOVER,
-                        "handing leadership over to node "
-                                + next
-                                + " \""
-                                + cluster.remote(next).name()
-                                + "\": "
+                        "handing leadership over to "
+                                + cluster.remote(next).title()
+                                + ": "
                                 + reason);
     }
 

@@ -186,9 +186,7 @@ final class LeaderState extends LocalState {
                 cluster.out()
                         .warn(
                                 NoticeCode.ELECTION_REJECTED,
-                                "\""
-                                        + cluster.remote(by).name()
-                                        + "\" rejects this node as leader");
+                                cluster.remote(by).quotedName() + " rejects this node as leader");
                 yield rules.startOver();
             }
         };
@@ -228,9 +226,8 @@ final class LeaderState extends LocalState {
                 cluster.out()
                         .warn(
                                 NoticeCode.BEACON_MISSED,
-                                "\""
-                                        + node.name()
-                                        + "\" did not answer the beacon ("
+                                node.quotedName()
+                                        + " did not answer the beacon ("
                                         + node.missedBeacons()
                                         + " in a row)");
             }
@@ -251,7 +248,7 @@ final class LeaderState extends LocalState {
             return;
         }
         reviewVip();
-        rules.failovers().quorumIs(cluster.local().quorum().permitsEscalation());
+        rules.failovers().quorumIs(cluster.hasQuorum());
         cluster.sender().announce();
     }
 

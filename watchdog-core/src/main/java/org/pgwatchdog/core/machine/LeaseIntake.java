@@ -54,7 +54,7 @@ final class LeaseIntake {
             signals.add(new Signal.PromiseOver());
         }
         Optional<LeaseStanding> lease = extension.flatMap(PeerExtension::lease);
-        lease.ifPresent(said -> pauses.heard(said.pause(), from.name()));
+        lease.ifPresent(said -> pauses.heard(said.pause(), from));
         lease.ifPresent(cluster.lease()::noticeOldPromise);
         lease.filter(said -> said.claim() > 0 && said.hasAddress())
                 .ifPresent(_ -> cluster.escalation().raisedBy(from.id()));
@@ -70,7 +70,7 @@ final class LeaseIntake {
                                 .flatMap(PeerExtension::successor)
                                 .filter(cluster.localId()::equals)
                                 .isPresent();
-        if (named && from.lease().map(LeaseStanding::claim).orElse(0L) > 0 && lastTicket == 0) {
+        if (named && from.claimedTerm() > 0 && lastTicket == 0) {
             lastTicket = cluster.escalation().prepare();
         } else if (!named) {
             lastTicket = 0;
@@ -86,12 +86,9 @@ final class LeaseIntake {
         }
         cluster.remoteLeader()
                 .ifPresent(leader -> {
-                    long term = leader.lease().map(LeaseStanding::claim).orElse(0L);
+                    long term = leader.claimedTerm();
                     cluster.local().readyFor(term);
-                    cluster.sender()
-                            .send(
-                                    leader.id(),
-                                    new PeerMessage.NodeInformation(cluster.localInfo().info()));
+                    cluster.sender().sendInfo(leader.id());
                 });
     }
 
@@ -110,11 +107,8 @@ final class LeaseIntake {
             cluster.out()
                     .info(
                             NoticeCode.PEER_DEAD,
-                            "node "
-                                    + node.id()
-                                    + " \""
-                                    + node.name()
-                                    + "\" refuses connections: its watchdog is not running, and"
+                            node.title()
+                                    + " refuses connections: its watchdog is not running, and"
                                     + " promises made to it end");
             signals.add(new Signal.PromiseOver());
         }

@@ -124,9 +124,7 @@ final class LocalClients {
     }
 
     private void forwardToLeader(long client, PeerMessage message) {
-        List<NodeId> leader = cluster.remoteLeader().map(RemoteNode::id).stream().toList();
-        cluster.forwards()
-                .forward(new ForwardedRequests.Requester.IpcClient(client), message, leader);
+        cluster.forwards().toLeader(new ForwardedRequests.Requester.IpcClient(client), message);
     }
 
     private IpcReply indication(boolean ended) {

@@ -72,26 +72,22 @@ final class OnlineRecovery extends RecoveryStage<OnlineRecovery.Waiting> {
         if (phase == RecoveryPhase.END) {
             cluster.sender().accept(from.id(), id);
             if (!own) {
-                abort("online recovery ended by \"" + from.name() + "\"");
+                abort("online recovery ended by " + from.quotedName());
             }
         } else if (isActive()) {
             cluster.sender().reject(from.id(), id);
         } else if (cluster.config().failover().pgpoolReplicates()) {
-            beginBy("\"" + from.name() + "\"");
+            beginBy(from.quotedName());
             drainFor(new Waiting(from.id(), id));
         } else {
             cluster.sender().accept(from.id(), id);
-            beginBy("\"" + from.name() + "\"");
+            beginBy(from.quotedName());
         }
     }
 
     @Override
     protected void answerWaiting(Waiting waiting, boolean ready) {
-        if (ready) {
-            cluster.sender().accept(waiting.peer(), waiting.id());
-        } else {
-            cluster.sender().reject(waiting.peer(), waiting.id());
-        }
+        cluster.sender().acceptIf(ready, waiting.peer(), waiting.id());
     }
 
     // An operator begins or ends one here.
@@ -125,10 +121,10 @@ final class OnlineRecovery extends RecoveryStage<OnlineRecovery.Waiting> {
             return Optional.of(
                     "this node is " + state.label() + ", no member of a cluster with a leader");
         }
-        return hasQuorum() ? Optional.empty() : Optional.of(NO_QUORUM);
+        return leaderHasQuorum() ? Optional.empty() : Optional.of(NO_QUORUM);
     }
 
-    private boolean hasQuorum() {
+    private boolean leaderHasQuorum() {
         return cluster.snapshot(cluster.now()).quorum().permitsEscalation();
     }
 
@@ -184,7 +180,7 @@ final class OnlineRecovery extends RecoveryStage<OnlineRecovery.Waiting> {
             return;
         }
         question = null;
-        boolean alone = open.begins() && !hasQuorum();
+        boolean alone = open.begins() && !leaderHasQuorum();
         boolean done = open.isAgreed() && !alone;
         String outcome = alone ? NO_QUORUM : open.outcome();
         if (!done && open.begins()) {
@@ -301,11 +297,7 @@ final class OnlineRecovery extends RecoveryStage<OnlineRecovery.Waiting> {
         }
 
         private static String names(List<RemoteNode> nodes) {
-            List<String> names =
-                    nodes.stream()
-                            .map(node -> "node " + node.id() + " \"" + node.name() + "\"")
-                            .toList();
-            return String.join(", ", names);
+            return String.join(", ", nodes.stream().map(RemoteNode::title).toList());
         }
     }
 }

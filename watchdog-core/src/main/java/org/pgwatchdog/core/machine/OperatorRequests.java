@@ -64,10 +64,10 @@ final class OperatorRequests {
     }
 
     private static String wayToMove(RemoteNode leader) {
-        String name = "node " + leader.id() + " \"" + leader.name() + "\"";
         return leader.isExtended()
-                ? "run it on " + name
-                : name + " is, a native, which has no switchover: restart pgpool there instead";
+                ? "run it on " + leader.title()
+                : leader.title()
+                        + " is, a native, which has no switchover: restart pgpool there instead";
     }
 
     /// The first joined standby in the order of succession; preferably one that supports a hand-over.

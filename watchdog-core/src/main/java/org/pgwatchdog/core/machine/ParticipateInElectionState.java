@@ -73,9 +73,6 @@ final class ParticipateInElectionState extends LocalState.Timed {
 
     private boolean nobodyStands() {
         return cluster.leader().isEmpty()
-                && cluster.activeRemotes().stream()
-                        .noneMatch(node ->
-                                node.state() == WatchdogState.STANDING_FOR_LEADER
-                                        || node.state() == WatchdogState.LEADER);
+                && cluster.activeRemotes().stream().noneMatch(RemoteNode::standsOrLeads);
     }
 }

@@ -3,6 +3,7 @@ package org.pgwatchdog.core.machine;
 import java.util.ArrayList;
 import java.util.List;
 import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.message.PauseMark;
 import org.pgwatchdog.core.model.WatchdogState;
@@ -21,9 +22,9 @@ final class Pauses {
     }
 
     /// Takes over what a peer reports about the pause, if that is newer.
-    void heard(PauseMark mark, String name) {
+    void heard(PauseMark mark, RemoteNode from) {
         if (cluster.lease().isOn() && mark.isNewerThan(cluster.pause())) {
-            set(mark, "\"" + name + "\"");
+            set(mark, from.quotedName());
         }
     }
 

@@ -53,9 +53,9 @@ final class PoolConfigComparison {
             cluster.out()
                     .warn(
                             NoticeCode.CONFIG_DIFFERS,
-                            "configuration of \""
-                                    + from.name()
-                                    + "\" differs from the leader's: "
+                            "configuration of "
+                                    + from.quotedName()
+                                    + " differs from the leader's: "
                                     + String.join("; ", differences)
                                     + ". Nodes report the configuration that they started with: after a"
                                     + " change, restart pgwatchdog on each host");

@@ -33,7 +33,7 @@ final class ServiceRequests {
         if (lock && !lockIsOurs) {
             return;
         }
-        cluster.out().info(NoticeCode.CLUSTER_COMMAND, "\"" + from.name() + "\" orders " + name);
+        cluster.out().info(NoticeCode.CLUSTER_COMMAND, from.quotedName() + " orders " + name);
         cluster.out().add(new Effect.RunClusterCommand(from.id(), command));
     }
 

@@ -91,7 +91,7 @@ sealed interface Signal {
 
     /// The signals of the current step, first in, first out.
     final class Queue {
-        /// Queue handled within one step; more than that is a bug.
+        /// Signals handled within one step; more than that is a bug.
         private static final int SIGNALS_PER_STEP_MAX = 1_000;
 
         private final ArrayDeque<Signal> queue = new ArrayDeque<>();

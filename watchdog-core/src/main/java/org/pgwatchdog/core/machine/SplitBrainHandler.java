@@ -7,7 +7,6 @@ import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.cluster.SplitBrain;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.message.ClusterServiceCode;
-import org.pgwatchdog.core.message.LeaseStanding;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.WatchdogState;
 
@@ -55,7 +54,7 @@ final class SplitBrainHandler {
 
     /// Whether this leader has voted for its successor. It announces that as it steps down.
     private static boolean isSteppingDown(RemoteNode leader) {
-        return leader.lease().map(LeaseStanding::grants).orElse(0L) > 0;
+        return leader.grantedTerm() > 0;
     }
 
     /// Compares the local leader with another one, and acts on the result (native `handle_split_brain`).
@@ -72,11 +71,10 @@ final class SplitBrainHandler {
         cluster.out()
                 .warn(
                         NoticeCode.SPLIT_BRAIN,
-                        "\""
-                                + other.name()
-                                + "\" is leader, too (split core); comparing "
+                        other.quotedName()
+                                + " is leader, too (split core); comparing "
                                 + (byTerm.isPresent()
-                                        ? "term " + ownTerm() + " with term " + term(other)
+                                        ? "term " + ownTerm() + " with term " + other.electedTerm()
                                         : "\""
                                                 + inWords(own)
                                                 + "\" with \""
@@ -138,21 +136,19 @@ final class SplitBrainHandler {
     }
 
     private Optional<SplitBrain.Verdict> byTerm(RemoteNode other) {
-        if (!cluster.lease().isOn() || other.lease().isEmpty() || ownTerm() == term(other)) {
+        if (!cluster.lease().isOn()
+                || other.lease().isEmpty()
+                || ownTerm() == other.electedTerm()) {
             return Optional.empty();
         }
         return Optional.of(
-                cluster.rules().givesWay(ownTerm(), term(other))
+                cluster.rules().givesWay(ownTerm(), other.electedTerm())
                         ? SplitBrain.Verdict.REMOTE_STAYS
                         : SplitBrain.Verdict.LOCAL_STAYS);
     }
 
     private long ownTerm() {
         return cluster.lease().electedTerm();
-    }
-
-    private static long term(RemoteNode other) {
-        return other.lease().filter(LeaseStanding::elected).map(LeaseStanding::claim).orElse(0L);
     }
 
     /// Another node claims to be the true leader.
@@ -162,9 +158,8 @@ final class SplitBrainHandler {
                 cluster.out()
                         .warn(
                                 NoticeCode.SPLIT_BRAIN,
-                                "\""
-                                        + from.name()
-                                        + "\" claims to be the true leader, but a majority follows this"
+                                from.quotedName()
+                                        + " claims to be the true leader, but a majority follows this"
                                         + " node: asking it to step down");
                 cluster.sender().service(from.id(), ClusterServiceCode.I_AM_TRUE_LEADER);
                 return Next.stay();
@@ -172,7 +167,7 @@ final class SplitBrainHandler {
             cluster.out()
                     .warn(
                             NoticeCode.RESIGNED,
-                            "stepping down: \"" + from.name() + "\" is the true leader");
+                            "stepping down: " + from.quotedName() + " is the true leader");
             cluster.sender().broadcastService(ClusterServiceCode.RESIGNING, Optional.empty());
             return rules.startOver();
         }

@@ -53,7 +53,7 @@ final class StandForLeaderState extends LocalState.Timed {
     @Override
     void enter() {
         setTimer(CoreLimits.STATE_TIMER);
-        long given = predecessor.flatMap(RemoteNode::lease).map(LeaseStanding::grants).orElse(0L);
+        long given = predecessor.map(RemoteNode::grantedTerm).orElse(0L);
         long accepted = given > cluster.lease().released() ? cluster.voter().standIn(given) : 0;
         if (accepted > 0) {
             askWithPredecessor(accepted);
@@ -164,15 +164,14 @@ final class StandForLeaderState extends LocalState.Timed {
                 cluster.out()
                         .info(
                                 NoticeCode.ELECTION_REJECTED,
-                                "\""
-                                        + node.name()
-                                        + "\" votes against this node, because "
+                                node.quotedName()
+                                        + " votes against this node, because "
                                         + (error ? "it has a leader" : "it ranks higher itself"));
                 if (error && isStale(node)) {
                     askStaleVotersAt = cluster.now().plus(STALE_VOTER_PAUSE);
                     yield Next.stay();
                 }
-                if (!error && isDesignated(cluster.localId())) {
+                if (!error && cluster.isDesignated(cluster.localId())) {
                     cluster.local().refusedAsSuccessor();
                 }
                 yield error
@@ -224,10 +223,10 @@ final class StandForLeaderState extends LocalState.Timed {
     /// each other for ever (protocol v4, 21.1). Native nodes and earlier releases compare ages to the second; if
     /// these are equal, the lower id wins, but this node gives way to a native one.
     private boolean beats(RemoteNode rival) {
-        if (isDesignated(rival.id())) {
+        if (cluster.isDesignated(rival.id())) {
             return false;
         }
-        if (rival.isExtended() && isDesignated(cluster.localId())) {
+        if (rival.isExtended() && cluster.isDesignated(cluster.localId())) {
             return true;
         }
         if (cluster.priority() != rival.priority()) {
@@ -242,10 +241,6 @@ final class StandForLeaderState extends LocalState.Timed {
                         - cluster.now().wholeSecondsSince(rival.startedAt());
         boolean sameStart = rival.isExtended() && Math.abs(olderBy) <= 1;
         return sameStart ? isLower : olderBy > 0;
-    }
-
-    private boolean isDesignated(NodeId node) {
-        return cluster.designatedLeader().filter(node::equals).isPresent();
     }
 
     private Next declared(RemoteNode from, int id) {

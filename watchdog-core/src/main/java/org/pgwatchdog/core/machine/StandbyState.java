@@ -8,7 +8,6 @@ import org.pgwatchdog.core.cluster.PendingCommands.Ending;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.message.ClusterServiceCode;
-import org.pgwatchdog.core.message.LeaseStanding;
 import org.pgwatchdog.core.message.NodeInfo;
 import org.pgwatchdog.core.message.PeerExtension;
 import org.pgwatchdog.core.message.PeerMessage;
@@ -80,10 +79,7 @@ final class StandbyState extends LocalState.Timed {
                 yield Next.stay();
             }
             case Signal.RemoteFoundUs(var node) -> {
-                cluster.sender()
-                        .send(
-                                node.id(),
-                                new PeerMessage.NodeInformation(cluster.localInfo().info()));
+                cluster.sender().sendInfo(node.id());
                 yield Next.stay();
             }
             case Signal.RemoteLostUs(var node) ->
@@ -128,15 +124,14 @@ final class StandbyState extends LocalState.Timed {
                 && cluster.isLeader(from.id())
                 && cluster.voter().isOn()
                 && cluster.mayLead()
-                && from.lease().map(LeaseStanding::grants).orElse(0L) > 0
+                && from.grantedTerm() > 0
                 && !cluster.voter().isBoundAgainst(cluster.localId());
     }
 
     private Next candidacy(RemoteNode from, int id) {
         if (isDesignated(from)) {
             // The leader steps down for this candidate, but that message is still on its way.
-            cluster.remoteLeader()
-                    .ifPresent(leader -> tellHandOver(leader, "\"" + from.name() + "\""));
+            cluster.remoteLeader().ifPresent(leader -> tellHandOver(leader, from.quotedName()));
             cluster.forgetLeader();
         }
         if (cluster.leader().isEmpty()) {
@@ -150,16 +145,16 @@ final class StandbyState extends LocalState.Timed {
         cluster.out()
                 .info(
                         NoticeCode.RESIGNED,
-                        "the leader \""
-                                + leader.name()
-                                + "\" hands leadership over to "
+                        "the leader "
+                                + leader.quotedName()
+                                + " hands leadership over to "
                                 + successor);
     }
 
     private boolean isDesignated(RemoteNode candidate) {
         return cluster.voter().isOn()
                 && candidate.lease().isPresent()
-                && cluster.designatedLeader().filter(candidate.id()::equals).isPresent();
+                && cluster.isDesignated(candidate.id());
     }
 
     /// Refuses a candidate because there is a leader, and asks that leader whether it still leads.
@@ -181,7 +176,7 @@ final class StandbyState extends LocalState.Timed {
                 cluster.out()
                         .warn(
                                 NoticeCode.ELECTION_REJECTED,
-                                "\"" + leader.name() + "\" refuses this node as a standby");
+                                leader.quotedName() + " refuses this node as a standby");
                 // Native nodes try again at once and take seconds for it. This node would ask
                 // hundreds of times a second, for as long as the leader's life check does not hear
                 // it.
@@ -204,9 +199,9 @@ final class StandbyState extends LocalState.Timed {
             cluster.out()
                     .warn(
                             NoticeCode.LEADER_SILENT,
-                            "the leader \""
-                                    + node.name()
-                                    + "\" has been silent for "
+                            "the leader "
+                                    + node.quotedName()
+                                    + " has been silent for "
                                     + silence.toMillis()
                                     + " ms; treating it as lost");
             cluster.liveness().lose(node, LostReason.MISSING_BEACON_REPLIES);
