@@ -1,6 +1,7 @@
 package org.pgwatchdog.simulator;
 
 import java.time.Duration;
+import org.pgwatchdog.core.model.Durations;
 
 /// The longest times for which the virtual IP may be on the wrong host. With native voters the protocol is not a
 /// consensus protocol, so such states can only be limited in time, not excluded.
@@ -29,7 +30,7 @@ record AddressBounds(
         // notices by its beacons: the first after 5 s, then one every 10 s, until four are
         // unanswered for 5 s each (10.5).
         Duration beacons = Duration.ofSeconds(5 + 3 * 10 + 5 + 10);
-        Duration aloneUnwatched = max(alone, beacons.plus(release).plus(slack));
+        Duration aloneUnwatched = Durations.longer(alone, beacons.plus(release).plus(slack));
         // After a heal: TCP repetition, a new connection, its ADD NODE, the comparison of the
         // leaders, the release.
         Duration meet =
@@ -38,9 +39,5 @@ record AddressBounds(
                         .plus(NetworkTimes.CONNECT_TIMEOUT);
         return new AddressBounds(
                 alone, aloneUnwatched, aloneUnwatched.plus(meet), release.plus(slack));
-    }
-
-    private static Duration max(Duration one, Duration other) {
-        return one.compareTo(other) >= 0 ? one : other;
     }
 }

@@ -1,5 +1,8 @@
 package org.pgwatchdog.simulator;
 
+import static org.pgwatchdog.core.model.Durations.longer;
+import static org.pgwatchdog.core.model.Durations.shorter;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -247,14 +250,6 @@ final class HostConfigFiles {
                     longer(longest, longer(inForce.get(id).keepalive(), files.get(id).keepalive()));
         }
         return longest;
-    }
-
-    private static Duration longer(Duration one, Duration other) {
-        return one.compareTo(other) >= 0 ? one : other;
-    }
-
-    private static Duration shorter(Duration one, Duration other) {
-        return one.compareTo(other) <= 0 ? one : other;
     }
 
     private static WatchdogConfig edited(

@@ -28,9 +28,7 @@ final class LegacyInterlockChecker {
 
     /// Records a fault whose effects may last until `time`.
     void troubleUntil(MonotonicTime time) {
-        if (troubleUntil.isBefore(time)) {
-            troubleUntil = time;
-        }
+        troubleUntil = troubleUntil.laterOf(time);
     }
 
     /// Records whether a host's node holds the interlock. A frozen process counts as not holding it, until its first

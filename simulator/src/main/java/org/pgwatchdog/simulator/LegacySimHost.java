@@ -215,7 +215,7 @@ final class LegacySimHost {
             return;
         }
         MonotonicTime soonest = cluster.now().plus(LegacySimulation.GRAIN);
-        MonotonicTime due = core.deadline().isBefore(soonest) ? soonest : core.deadline();
+        MonotonicTime due = core.deadline().laterOf(soonest);
         if (due.isBefore(alarm)) {
             alarm = due;
             int mine = life;

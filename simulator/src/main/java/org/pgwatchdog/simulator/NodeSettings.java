@@ -1,5 +1,7 @@
 package org.pgwatchdog.simulator;
 
+import static org.pgwatchdog.core.model.Durations.longer;
+
 import java.time.Duration;
 import org.pgwatchdog.core.model.WatchdogConfig;
 
@@ -24,10 +26,6 @@ record NodeSettings(WatchdogConfig config, Duration keepalive, Duration deadtime
                     longer(keepalive, other.keepalive),
                     longer(deadtime, other.deadtime),
                     longer(patience, other.patience));
-        }
-
-        private static Duration longer(Duration one, Duration other) {
-            return one.compareTo(other) >= 0 ? one : other;
         }
     }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.pgwatchdog.core.model.Durations;
 
 /// The network between the hosts: connections that behave like TCP, datagrams that behave like UDP, and cuts in each
 /// direction. A connection never loses bytes silently: it is delayed, stalls, or ends on one or both sides.
@@ -229,10 +230,7 @@ final class SimNetwork {
         for (SimStream stream : streams) {
             if (stream.stalled() && passes(stream.source().host(), stream.target().host())) {
                 Duration waited = Duration.ofNanos(timeline.now() - stream.stalledSince());
-                Duration most =
-                        waited.compareTo(NetworkTimes.REPEAT_MAX) < 0
-                                ? waited
-                                : NetworkTimes.REPEAT_MAX;
+                Duration most = Durations.shorter(waited, NetworkTimes.REPEAT_MAX);
                 Duration delay = prng.between(Duration.ZERO, most);
                 stream.resumeAt(timeline.now() + delay.toNanos());
                 timeline.after(delay, () -> pump(stream));

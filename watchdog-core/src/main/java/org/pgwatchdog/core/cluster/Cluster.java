@@ -13,6 +13,7 @@ import org.pgwatchdog.core.message.PauseMark;
 import org.pgwatchdog.core.message.PeerExtension;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.MembershipStatus;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
@@ -341,10 +342,7 @@ public final class Cluster implements CoreNode {
     /// Lengthens the lifetime of failover votes if needed: they live as long as the slowest health check of any node
     /// takes (protocol v4, 12.5).
     public void stretchVoteLifetime(PoolConfig reported) {
-        Duration needed = VoteLifetime.of(reported);
-        if (needed.compareTo(voteLifetime) > 0) {
-            voteLifetime = needed;
-        }
+        voteLifetime = Durations.longer(voteLifetime, VoteLifetime.of(reported));
     }
 
     public void revoke(RemoteNode node, MembershipStatus why) {

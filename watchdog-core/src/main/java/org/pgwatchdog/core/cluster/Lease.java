@@ -9,6 +9,7 @@ import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.message.LeaseStanding;
 import org.pgwatchdog.core.model.ClusterSnapshot.VipPhase;
+import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.MembershipStatus;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
@@ -205,8 +206,7 @@ public final class Lease {
         if (cluster.pause().paused()) {
             return CoreLimits.PAUSE_PROMISE;
         }
-        boolean longer = isAmidRestart() && length.compareTo(CoreLimits.RESTART_PROMISE) < 0;
-        return longer ? CoreLimits.RESTART_PROMISE : length;
+        return isAmidRestart() ? Durations.longer(length, CoreLimits.RESTART_PROMISE) : length;
     }
 
     WatchdogConfig.Lease times() {
@@ -277,7 +277,7 @@ public final class Lease {
 
     /// Counts a promise of the witness store, which is also its vote. With the local node's own, that is a majority.
     void witnessed(long inTerm, MonotonicTime until) {
-        ends = ends.isBefore(until) ? until : ends;
+        ends = ends.laterOf(until);
         if (inTerm == term && electedTerm != term) {
             won("the witness store");
         }
@@ -405,7 +405,7 @@ public final class Lease {
                     && cluster.isMajority(question.supporters.size() + 1)) {
                 MonotonicTime from = cluster.rules().leaseStart(question.asked, cluster.now());
                 MonotonicTime until = from.plus(cluster.rules().held(question.length));
-                ends = ends.isBefore(until) ? until : ends;
+                ends = ends.laterOf(until);
             }
         }
     }
@@ -445,8 +445,7 @@ public final class Lease {
     /// Cuts the lease to the current, shorter length, and asks for new promises.
     public void shorten() {
         Duration length = cluster.rules().held(length());
-        MonotonicTime latest = cluster.now().plus(length);
-        ends = latest.isBefore(ends) ? latest : ends;
+        ends = ends.earlierOf(cluster.now().plus(length));
         questions.clear();
         cluster.witness().leaseCut(ends);
         told = MonotonicTime.ZERO;

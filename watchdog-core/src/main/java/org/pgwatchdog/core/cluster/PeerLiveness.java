@@ -173,9 +173,7 @@ public final class PeerLiveness {
     private MonotonicTime nextAttempt(RemoteNode node) {
         if (node.state() == WatchdogState.SHUTDOWN) {
             Duration interval = GOODBYE_RECONNECT_INTERVAL;
-            MonotonicTime afterGoodBye = node.lostAt().plus(interval);
-            MonotonicTime afterAttempt = node.nextAttempt(interval);
-            return afterGoodBye.isBefore(afterAttempt) ? afterAttempt : afterGoodBye;
+            return node.lostAt().plus(interval).laterOf(node.nextAttempt(interval));
         }
         return node.nextAttempt(needsProof(node) ? PROOF_INTERVAL : RECONNECT_INTERVAL);
     }

@@ -13,6 +13,7 @@ import org.pgwatchdog.core.message.PrimaryPermit;
 import org.pgwatchdog.core.message.PrimaryRole;
 import org.pgwatchdog.core.model.BackendState;
 import org.pgwatchdog.core.model.BackendStatuses;
+import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.WatchdogState;
@@ -101,24 +102,17 @@ public final class PrimaryPermits {
         certain = false;
         resumesUntil = MonotonicTime.ZERO;
         vacantSince = MonotonicTime.NEVER;
-        Duration longest = cluster.lease().asks();
-        longest = longer(longest, cluster.voter().record().promise());
+        Duration longest =
+                Durations.longer(cluster.lease().asks(), cluster.voter().record().promise());
         for (RemoteNode node : cluster.remotes()) {
-            longest =
-                    longer(
-                            longest,
-                            node.lease()
-                                    .map(said -> said.record().promise())
-                                    .orElse(Duration.ZERO));
+            Duration promise =
+                    node.lease().map(said -> said.record().promise()).orElse(Duration.ZERO);
+            longest = Durations.longer(longest, promise);
         }
         earlierEnd = cluster.now().plus(cluster.rules().inheritedPermit(longest));
         if (replaced != NONE) {
             noteReplaced();
         }
-    }
-
-    private static Duration longer(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? other : one;
     }
 
     /// Counts a node's answer to a beacon.
@@ -521,12 +515,12 @@ public final class PrimaryPermits {
         }
         MonotonicTime latest = earlierEnd;
         if (guards(cluster.guard().report(), backend)) {
-            latest = latest.isBefore(cluster.guard().until()) ? cluster.guard().until() : latest;
+            latest = latest.laterOf(cluster.guard().until());
         }
         for (RemoteNode node : cluster.remotes()) {
             Grant grant = grants.get(node.id());
-            if (grant != null && isGuardOf(node, backend) && latest.isBefore(grant.until())) {
-                latest = grant.until();
+            if (grant != null && isGuardOf(node, backend)) {
+                latest = latest.laterOf(grant.until());
             }
         }
         return latest;
@@ -557,8 +551,7 @@ public final class PrimaryPermits {
     private boolean isPermitOver(NodeId node) {
         Grant grant = grants.get(node);
         MonotonicTime until = grant == null ? MonotonicTime.ZERO : grant.until();
-        MonotonicTime latest = until.isBefore(earlierEnd) ? earlierEnd : until;
-        return cluster.rules().isPermitOver(cluster.now(), latest);
+        return cluster.rules().isPermitOver(cluster.now(), until.laterOf(earlierEnd));
     }
 
     /// When to look again whether the primary may be replaced.
@@ -566,14 +559,15 @@ public final class PrimaryPermits {
         if (!cluster.leadsLocally() || (replaced == NONE && holder != NONE)) {
             return MonotonicTime.NEVER;
         }
-        MonotonicTime next = MonotonicTime.NEVER;
+        MonotonicTime next = earlierEnd.ifAfter(cluster.now());
         if (replaced != NONE && !isLate()) {
-            next = since.plus(END_MAX);
-            next = cluster.now().isBefore(replacedUntil) ? next.earlierOf(replacedUntil) : next;
+            next =
+                    next.earlierOf(since.plus(END_MAX))
+                            .earlierOf(replacedUntil.ifAfter(cluster.now()));
         }
         for (Grant grant : grants.values()) {
-            next = cluster.now().isBefore(grant.until()) ? next.earlierOf(grant.until()) : next;
+            next = next.earlierOf(grant.until().ifAfter(cluster.now()));
         }
-        return cluster.now().isBefore(earlierEnd) ? next.earlierOf(earlierEnd) : next;
+        return next;
     }
 }

@@ -180,7 +180,7 @@ public final class Witness {
                         view.boundUntil(),
                         view.afterWrite(beacon()),
                         view.after(readPause(needed)))) {
-            deadline = cluster.now().isBefore(next) ? deadline.earlierOf(next) : deadline;
+            deadline = deadline.earlierOf(next.ifAfter(cluster.now()));
         }
     }
 
@@ -202,7 +202,7 @@ public final class Witness {
         Promise last = peerPromise;
         MonotonicTime overdue =
                 last == null ? young : last.asked().plus(interval).plus(Durations.half(interval));
-        return overdue.isBefore(young) ? young : overdue;
+        return overdue.laterOf(young);
     }
 
     private void ask(boolean needed) {

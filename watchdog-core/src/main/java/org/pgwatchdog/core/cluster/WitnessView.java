@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
+import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.WitnessRecord;
@@ -154,7 +155,6 @@ final class WitnessView {
 
     private Duration patience() {
         Duration beacon = cluster.config().lease().orElseThrow().shortest().beaconInterval();
-        Duration two = beacon.plus(beacon);
-        return two.compareTo(PATIENCE_MIN) < 0 ? PATIENCE_MIN : two;
+        return Durations.longer(beacon.plus(beacon), PATIENCE_MIN);
     }
 }

@@ -177,9 +177,7 @@ final class ActiveState implements LegacyState {
     /// Extends the lease by the latest answers. A lease is never shortened, even if more nodes appear that count.
     private void extendLease() {
         MonotonicTime held = node.quorum().heldUntil().earlierOf(node.now().plus(lease()));
-        if (leaseEnds.isBefore(held)) {
-            leaseEnds = held;
-        }
+        leaseEnds = leaseEnds.laterOf(held);
         if (!leaseEnds.isBefore(announcedLease.plus(Durations.part(lease(), 1, 16)))) {
             announceLease();
         }

@@ -167,7 +167,6 @@ final class InitState implements LegacyState {
 
     @Override
     public MonotonicTime deadline() {
-        MonotonicTime grace = began.plus(START_GRACE);
-        return retry.earlierOf(node.now().isBefore(grace) ? grace : MonotonicTime.NEVER);
+        return retry.earlierOf(began.plus(START_GRACE).ifAfter(node.now()));
     }
 }

@@ -74,12 +74,9 @@ final class Interlock {
     }
 
     MonotonicTime deadline() {
-        return isBusy() ? ahead(ends).earlierOf(ahead(nextTry)) : MonotonicTime.NEVER;
-    }
-
-    /// Returns `point` if it is in the future. One that has passed without effect is not waited for any more.
-    private MonotonicTime ahead(MonotonicTime point) {
-        return node.now().isBefore(point) ? point : MonotonicTime.NEVER;
+        return isBusy()
+                ? ends.ifAfter(node.now()).earlierOf(nextTry.ifAfter(node.now()))
+                : MonotonicTime.NEVER;
     }
 
     void begin(FailoverOperation wanted) {

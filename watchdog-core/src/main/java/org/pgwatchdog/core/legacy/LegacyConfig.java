@@ -80,8 +80,7 @@ public record LegacyConfig(
         /// check notices (protocol v3, 10.3), but never while the active node may rely on this node's answer.
         public Duration voteAge() {
             Duration early = deadtime.minus(Durations.times(interval, 2));
-            Duration safe = leaseAtMost();
-            return early.compareTo(safe) > 0 ? early : safe;
+            return Durations.longer(early, leaseAtMost());
         }
 
         /// The longest time that the lease of another node may last by this node's clock, if both clocks are wrong by 1

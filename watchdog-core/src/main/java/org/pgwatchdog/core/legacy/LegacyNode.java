@@ -240,9 +240,7 @@ final class LegacyNode implements CoreNode {
 
     /// The latest end of the time in which this node neither votes nor stands; never if there is none.
     MonotonicTime abstention() {
-        return abstaining && now.isBefore(abstentionEnds())
-                ? abstentionEnds()
-                : MonotonicTime.NEVER;
+        return abstaining ? abstentionEnds().ifAfter(now) : MonotonicTime.NEVER;
     }
 
     /// A proof that this node was not running counts until then.

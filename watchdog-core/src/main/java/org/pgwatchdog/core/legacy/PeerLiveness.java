@@ -62,11 +62,7 @@ final class PeerLiveness {
             return silent;
         }
         Duration lease = node.config().timing().leaseAtMost();
-        return laterOf(silent, laterOf(heard, node.listeningSince()).plus(lease));
-    }
-
-    private static MonotonicTime laterOf(MonotonicTime one, MonotonicTime other) {
-        return one.isBefore(other) ? other : one;
+        return silent.laterOf(heard.laterOf(node.listeningSince()).plus(lease));
     }
 
     private static PacketKind question(Member member) {

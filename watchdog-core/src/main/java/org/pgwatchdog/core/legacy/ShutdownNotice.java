@@ -35,6 +35,6 @@ final class ShutdownNotice {
     }
 
     MonotonicTime deadline() {
-        return node.now().isBefore(patience) ? patience : MonotonicTime.NEVER;
+        return patience.ifAfter(node.now());
     }
 }

@@ -67,10 +67,6 @@ final class StandbyState implements LegacyState {
     public MonotonicTime deadline() {
         return node.members().master().isPresent()
                 ? MonotonicTime.NEVER
-                : later(notBefore).earlierOf(later(node.patienceEnds()));
-    }
-
-    private MonotonicTime later(MonotonicTime time) {
-        return node.now().isBefore(time) ? time : MonotonicTime.NEVER;
+                : notBefore.ifAfter(node.now()).earlierOf(node.patienceEnds().ifAfter(node.now()));
     }
 }

@@ -176,8 +176,7 @@ final class InitializingState extends LocalState.Timed {
 
     /// How long this node waits for better candidates to stand.
     private Duration headStart() {
-        Duration wait = FAST_INITIALIZING_TIMER.plus(stagger());
-        return wait.compareTo(INITIALIZING_TIMER) < 0 ? wait : INITIALIZING_TIMER;
+        return Durations.shorter(FAST_INITIALIZING_TIMER.plus(stagger()), INITIALIZING_TIMER);
     }
 
     private Duration stagger() {

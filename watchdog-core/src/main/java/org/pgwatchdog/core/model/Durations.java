@@ -2,11 +2,19 @@ package org.pgwatchdog.core.model;
 
 import java.time.Duration;
 
-/// Multiplies and divides durations by whole numbers, with the results of [Duration#multipliedBy(long)] and
-/// [Duration#dividedBy(long)]. Those compute with BigDecimal: its first use delays the start of the daemon or a
-/// takeover by some 50 ms, and the core computes several durations in each step.
+/// Compares durations, and multiplies and divides them by whole numbers with the results of
+/// [Duration#multipliedBy(long)] and [Duration#dividedBy(long)]. Those compute with BigDecimal: its first use delays the
+/// start of the daemon or a takeover by some 50 ms, and the core computes several durations in each step.
 public final class Durations {
     private Durations() {}
+
+    public static Duration longer(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? other : one;
+    }
+
+    public static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) > 0 ? other : one;
+    }
 
     /// `duration` times `factor`.
     public static Duration times(Duration duration, long factor) {

@@ -52,6 +52,15 @@ public record MonotonicTime(long nanos) implements Comparable<MonotonicTime> {
         return nanos <= other.nanos ? this : other;
     }
 
+    public MonotonicTime laterOf(MonotonicTime other) {
+        return nanos < other.nanos ? other : this;
+    }
+
+    /// This point if it is after `now`, else [#NEVER]: a deadline that has passed without effect is not waited for.
+    public MonotonicTime ifAfter(MonotonicTime now) {
+        return now.isBefore(this) ? this : NEVER;
+    }
+
     @Override
     public int compareTo(MonotonicTime other) {
         return Long.compare(nanos, other.nanos);

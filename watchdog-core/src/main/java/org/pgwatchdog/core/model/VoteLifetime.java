@@ -27,9 +27,8 @@ public final class VoteLifetime {
                             seconds,
                             window(check.period(), check.retryDelay(), check.maxRetries()));
         }
-        Duration needed = Duration.ofSeconds(seconds);
-        Duration least = WatchdogConfig.Failover.VOTE_LIFETIME_MIN;
-        return needed.compareTo(least) > 0 ? needed : least;
+        return Durations.longer(
+                Duration.ofSeconds(seconds), WatchdogConfig.Failover.VOTE_LIFETIME_MIN);
     }
 
     private static long window(int period, int retryDelay, int maxRetries) {

@@ -246,13 +246,12 @@ public record WatchdogConfig(
         /// How long after the end of the lease the kernel may keep the address if the process and its guard were
         /// killed. At least the [#grace()].
         public Duration linger() {
-            return grace().compareTo(KERNEL_LATE) < 0 ? KERNEL_LATE : grace();
+            return Durations.longer(grace(), KERNEL_LATE);
         }
 
         /// Time between two beacons.
         public Duration beaconInterval() {
-            Duration quarter = Duration.ofNanos(length.toNanos() / BEACONS);
-            return quarter.compareTo(BEACON_MIN) < 0 ? BEACON_MIN : quarter;
+            return Durations.longer(Duration.ofNanos(length.toNanos() / BEACONS), BEACON_MIN);
         }
 
         private static String inWords(Duration duration) {
