@@ -64,7 +64,7 @@ record ClusterPlan(
         List<NodeAddress> addresses = new ArrayList<>();
         for (int id = 0; id < options.nodes(); id++) {
             addresses.add(
-                    new NodeAddress(NodeId.of(id), "10.0.0." + (10 + id), WD_PORT, PGPOOL_PORT));
+                    new NodeAddress(NodeId.of(id), SimHost.addressOf(id), WD_PORT, PGPOOL_PORT));
         }
         Clocks clocks = Clocks.draw(options, seed.derive("leases"));
         Optional<WatchdogConfig.Lease> lease =
@@ -82,7 +82,7 @@ record ClusterPlan(
                             priority,
                             !witness,
                             VIP,
-                            "10.0.0." + (10 + id) + ":" + PGPOOL_PORT + " Linux n" + id,
+                            SimHost.addressOf(id) + ":" + PGPOOL_PORT + " Linux n" + id,
                             "4.7.0",
                             halfVotes,
                             membership,

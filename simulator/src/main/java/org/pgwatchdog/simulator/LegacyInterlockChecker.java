@@ -35,8 +35,8 @@ final class LegacyInterlockChecker {
     /// step after the freeze.
     void holds(LegacySimHost host, boolean holding) {
         if (!holding) {
-            holders.remove(host.index());
-        } else if (holders.add(host.index()) && holders.size() > 1 && !cluster.isExcused()) {
+            holders.remove(host.id());
+        } else if (holders.add(host.id()) && holders.size() > 1 && !cluster.isExcused()) {
             throw Violation.safety("the interlock is held by " + holders);
         }
     }
@@ -44,13 +44,9 @@ final class LegacyInterlockChecker {
     /// Checks that the host that is ordered to run the commands of a change holds the interlock. It may finish them
     /// even if it loses the interlock meanwhile, because no other node can know how far it is.
     void ordered(LegacySimHost host, String change) {
-        if (!holders.contains(host.index())) {
+        if (!holders.contains(host.id())) {
             throw Violation.safety(
-                    "n"
-                            + host.index()
-                            + " runs the commands of "
-                            + change
-                            + " without the interlock");
+                    "n" + host.id() + " runs the commands of " + change + " without the interlock");
         }
     }
 
@@ -64,13 +60,13 @@ final class LegacyInterlockChecker {
                                 + " of "
                                 + change
                                 + " is run by n"
-                                + host.index()
+                                + host.id()
                                 + ", n"
                                 + run.host()
                                 + " has run it");
             }
         }
-        before.add(new Run(host.index(), lock, cluster.now()));
+        before.add(new Run(host.id(), lock, cluster.now()));
     }
 
     /// Checks a change in a cluster without faults: it reached all nodes, and one node ran each command once, in order.
@@ -78,7 +74,7 @@ final class LegacyInterlockChecker {
         List<Run> done = runs.getOrDefault(change, List.of());
         for (LegacySimHost host : cluster.hosts()) {
             if (!host.pool().hasChanged(change)) {
-                throw Violation.liveness(change + " is lost on n" + host.index());
+                throw Violation.liveness(change + " is lost on n" + host.id());
             }
         }
         if (!done.stream().map(Run::lock).toList().equals(commands)
@@ -92,7 +88,7 @@ final class LegacyInterlockChecker {
         for (LegacySimHost host : cluster.hosts()) {
             if (!host.pool().pending().isEmpty()) {
                 throw Violation.liveness(
-                        "n" + host.index() + " still wants " + host.pool().pending().keySet());
+                        "n" + host.id() + " still wants " + host.pool().pending().keySet());
             }
         }
         if (!holders.isEmpty()) {

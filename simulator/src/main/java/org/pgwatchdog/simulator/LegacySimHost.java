@@ -1,7 +1,6 @@
 package org.pgwatchdog.simulator;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -16,6 +15,7 @@ import org.pgwatchdog.core.legacy.LegacyPhase;
 import org.pgwatchdog.core.legacy.LegacyRules;
 import org.pgwatchdog.core.legacy.LegacySnapshot;
 import org.pgwatchdog.core.legacy.message.LegacyStatus;
+import org.pgwatchdog.core.legacy.message.MemberIdentity;
 import org.pgwatchdog.core.legacy.message.NodeRecord;
 import org.pgwatchdog.core.legacy.message.WallTime;
 import org.pgwatchdog.core.model.LifecheckStatus;
@@ -24,39 +24,34 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.lifecheck.detect.HeartbeatDetector;
 import org.pgwatchdog.lifecheck.detect.LifecheckVerdict;
 
-/// One host of a legacy cluster: its watchdog process with the life check, and the virtual IP in its kernel. The kernel
-/// drops the address when the lease ends, whether or not the process lives.
-final class LegacySimHost {
+/// One host of a legacy cluster: its watchdog process with the drivers and the life check.
+final class LegacySimHost extends Host<Core<LegacyEvent, LegacyEffect, LegacySnapshot>> {
     private final LegacySimulation cluster;
-    private final int index;
+
     private final LegacyConfig config;
     private final Prng prng;
-    private final ArrayDeque<LegacyEvent> waiting = new ArrayDeque<>();
+
     private final LegacySimPool pool;
     private final TreeMap<Integer, Long> newest = new TreeMap<>();
-    private @Nullable Core<LegacyEvent, LegacyEffect, LegacySnapshot> watchdog;
+
     private @Nullable HeartbeatDetector detector;
     private LegacyStatus shown = LegacyStatus.NORMAL;
-    private int life;
-    private boolean frozen;
-    private boolean halted;
-    private boolean addressUp;
-    private MonotonicTime addressUntil = MonotonicTime.ZERO;
+
+    /// The end of the lease, in virtual time.
+    private long addressUntil;
+
     private long latestOrder;
     private MonotonicTime alarm = MonotonicTime.NEVER;
     private MonotonicTime masterSeen = MonotonicTime.ZERO;
     private LegacyPhase lastPhase = LegacyPhase.INIT;
 
-    LegacySimHost(LegacySimulation cluster, int index, LegacyConfig config, Prng prng) {
+    LegacySimHost(LegacySimulation cluster, int id, LegacyConfig config, Prng prng) {
+        super(id);
         this.cluster = cluster;
-        this.index = index;
+
         this.config = config;
         this.prng = prng;
         this.pool = new LegacySimPool(cluster, this, prng);
-    }
-
-    int index() {
-        return index;
     }
 
     LegacyConfig config() {
@@ -71,109 +66,76 @@ final class LegacySimHost {
         return shown;
     }
 
-    /// The number of the current process. Events for an earlier process are discarded.
-    int life() {
-        return life;
-    }
-
-    boolean isRunning() {
-        return watchdog != null && !halted;
-    }
-
-    /// Whether the kernel has the address now.
-    boolean hasAddress() {
-        return addressUp && cluster.now().isBefore(addressUntil);
-    }
-
-    Optional<LegacySnapshot> look() {
-        return Optional.ofNullable(watchdog).map(core -> core.snapshot(cluster.now()));
-    }
-
     Optional<LegacyPhase> phase() {
-        return isRunning() ? look().map(LegacySnapshot::phase) : Optional.empty();
+        return life().map(core -> core.snapshot(cluster.now()).phase());
     }
 
     // Faults and events.
 
     void start() {
-        if (isRunning()) {
+        if (life().isPresent()) {
             return;
         }
-        life++;
-        halted = false;
-        frozen = false;
+        int number = nextLifeNumber();
         alarm = MonotonicTime.NEVER;
-        waiting.clear();
         newest.clear();
         masterSeen = cluster.now();
-        watchdog = cluster.cores().make(config, cluster.now(), wall());
+        started(cluster.cores().make(config, cluster.now(), wall()));
         detector =
                 new HeartbeatDetector(
                         LegacySimulation.KEEPALIVE,
                         config.timing().deadtime(),
-                        peerIds(),
+                        config.peers().stream().map(this::idOf).toList(),
                         cluster.now());
         step(new LegacyEvent.Shared(new Event.Started()));
-        beat(life);
+        beat(number);
     }
 
-    /// Kills the process. Its guard drops the address at once.
+    /// Kills the process with its commands.
     void kill() {
-        life++;
-        watchdog = null;
-        frozen = false;
-        addressUp = false;
+        nextLifeNumber();
         latestOrder++;
-        waiting.clear();
+        ended();
+    }
+
+    /// Handles the end of the process. Its guard drops the address at once.
+    @Override
+    void ended() {
+        super.ended();
+        cluster.segment.drop(this);
         cluster.interlock().holds(this, false);
     }
 
+    @Override
     void freeze() {
-        frozen = isRunning();
+        super.freeze();
         cluster.interlock().holds(this, false);
     }
 
-    /// Ends a freeze. A passed deadline is handled before the waiting events.
     void thaw() {
-        if (!frozen) {
-            return;
+        if (frozen()) {
+            thaw(this::serveDeadline);
+            setAlarm();
         }
-        frozen = false;
-        serveDeadline();
-        while (!waiting.isEmpty() && isRunning()) {
-            step(waiting.removeFirst());
-        }
-        setAlarm();
     }
 
-    void stop() {
-        deliver(new LegacyEvent.Shared(new Event.ShutdownRequested("stop")));
+    void deliver(Event event) {
+        deliver(new LegacyEvent.Shared(event));
     }
 
     void deliver(LegacyEvent event) {
-        if (!isRunning()) {
-            return;
-        }
-        if (frozen) {
-            waiting.addLast(event);
-        } else {
-            serveDeadline();
-            step(event);
-        }
+        serveDeadline();
+        receive(() -> step(event));
     }
 
     private void serveDeadline() {
-        Core<LegacyEvent, LegacyEffect, LegacySnapshot> core = watchdog;
-        if (core != null && cluster.now().hasReached(core.deadline())) {
+        if (running() && cluster.now().hasReached(life().orElseThrow().deadline())) {
             step(new LegacyEvent.Shared(new Event.DeadlineReached()));
         }
     }
 
     private void step(LegacyEvent event) {
-        Core<LegacyEvent, LegacyEffect, LegacySnapshot> core = watchdog;
-        if (core == null || halted) {
-            return;
-        }
+        Core<LegacyEvent, LegacyEffect, LegacySnapshot> core = life().orElseThrow();
         List<LegacyEffect> effects = core.step(cluster.now(), event);
         cluster.traced(this, event, effects);
         judge(core.snapshot(cluster.now()));
@@ -188,7 +150,7 @@ final class LegacySimHost {
                 && lastPhase != LegacyPhase.CANDIDATE
                 && !isOldest(now)
                 && cluster.now().isBefore(masterSeen.plus(LegacyRules.MASTERLESS_PATIENCE))) {
-            throw Violation.safety("n" + index + " stands, and is not the oldest: " + now);
+            throw Violation.safety(this + " stands, and is not the oldest: " + now);
         }
         lastPhase = now.phase();
         if (now.master().isPresent()) {
@@ -210,23 +172,20 @@ final class LegacySimHost {
 
     /// Schedules the wake-up for the core's deadline. Only the earliest wake-up is pending.
     private void setAlarm() {
-        Core<LegacyEvent, LegacyEffect, LegacySnapshot> core = watchdog;
-        if (core == null || !isRunning()) {
-            return;
-        }
+
         MonotonicTime soonest = cluster.now().plus(LegacySimulation.GRAIN);
-        MonotonicTime due = core.deadline().laterOf(soonest);
+        MonotonicTime due = life().map(Core::deadline).orElse(MonotonicTime.NEVER).laterOf(soonest);
         if (due.isBefore(alarm)) {
             alarm = due;
-            int mine = life;
+            int mine = lifeNumber();
             cluster.after(due.since(cluster.now()), () -> ring(mine, due));
         }
     }
 
     private void ring(int mine, MonotonicTime due) {
-        if (mine == life && alarm.equals(due)) {
+        if (mine == lifeNumber() && alarm.equals(due)) {
             alarm = MonotonicTime.NEVER;
-            if (!frozen) {
+            if (running()) {
                 serveDeadline();
                 setAlarm();
             }
@@ -256,7 +215,8 @@ final class LegacySimHost {
 
     private void perform(Effect effect) {
         if (effect instanceof Effect.RenewLease(var until, _)) {
-            addressUntil = until;
+            addressUntil = cluster.virtual(until);
+            cluster.segment.renewOrRevive(this, addressUntil);
         } else if (effect instanceof Effect.Escalate(var ticket)) {
             raise(ticket);
         } else if (effect instanceof Effect.Deescalate(var ticket)) {
@@ -266,9 +226,7 @@ final class LegacySimHost {
         } else if (effect instanceof Effect.DrainClients(var ticket)) {
             soon(Duration.ofMillis(5), () -> shared(new Event.ClientsDrained(ticket, false)));
         } else if (effect instanceof Effect.Halt) {
-            halted = true;
-            cluster.interlock().holds(this, false);
-            addressUp = false;
+            ended();
         }
     }
 
@@ -277,8 +235,11 @@ final class LegacySimHost {
         soon(
                 prng.between(Duration.ofMillis(5), Duration.ofMillis(300)),
                 () -> {
-                    boolean wanted = mine == latestOrder && cluster.now().isBefore(addressUntil);
-                    addressUp = addressUp || wanted;
+                    boolean wanted =
+                            mine == latestOrder && cluster.virtual(cluster.now()) < addressUntil;
+                    if (wanted) {
+                        cluster.segment.raise(this, addressUntil);
+                    }
                     return shared(new Event.EscalationEnded(ticket, wanted, "raise"));
                 });
     }
@@ -288,7 +249,7 @@ final class LegacySimHost {
         soon(
                 prng.between(Duration.ofMillis(2), Duration.ofMillis(60)),
                 () -> {
-                    addressUp = false;
+                    cluster.segment.drop(this);
                     return shared(new Event.DeescalationEnded(ticket, true, "drop"));
                 });
     }
@@ -300,11 +261,11 @@ final class LegacySimHost {
     /// Reports the result of a command after a delay. Commands continue while the process is frozen; it then gets the
     /// result later.
     void soon(Duration delay, Supplier<LegacyEvent> outcome) {
-        int mine = life;
+        int mine = lifeNumber();
         cluster.after(
                 delay,
                 () -> {
-                    if (mine == life) {
+                    if (mine == lifeNumber()) {
                         deliver(outcome.get());
                         cluster.check();
                     }
@@ -314,10 +275,10 @@ final class LegacySimHost {
     // Heartbeats and the life check.
 
     private void beat(int mine) {
-        if (mine != life || !isRunning()) {
+        if (mine != lifeNumber() || life().isEmpty()) {
             return;
         }
-        if (!frozen) {
+        if (running()) {
             cluster.network().heartbeat(this);
             for (LifecheckVerdict verdict : detector().check(cluster.now())) {
                 LifecheckStatus status =
@@ -325,22 +286,19 @@ final class LegacySimHost {
                             case LifecheckVerdict.Dead _ -> LifecheckStatus.DEAD;
                             case LifecheckVerdict.Alive _ -> LifecheckStatus.ALIVE;
                         };
-                deliver(
-                        shared(
-                                new Event.LifecheckReported(
-                                        verdict.node(), status, verdict.reason())));
+                deliver(new Event.LifecheckReported(verdict.node(), status, verdict.reason()));
             }
         }
         cluster.after(LegacySimulation.KEEPALIVE, () -> beat(mine));
     }
 
     void hear(LegacySimHost from, LegacyStatus status, long sendMicros) {
-        if (!isRunning() || frozen || sendMicros <= newest.getOrDefault(from.index, 0L)) {
+        if (!running() || sendMicros <= newest.getOrDefault(from.id(), 0L)) {
             return;
         }
-        newest.put(from.index, sendMicros);
+        newest.put(from.id(), sendMicros);
         if (status != LegacyStatus.DOWN) {
-            detector().observe(cluster.now(), idOf(from), sendMicros);
+            detector().observe(cluster.now(), idOf(from.config.self()), sendMicros);
         }
         deliver(
                 new LegacyEvent.HeartbeatHeard(
@@ -350,24 +308,18 @@ final class LegacySimHost {
     private HeartbeatDetector detector() {
         HeartbeatDetector running = detector;
         if (running == null) {
-            throw new IllegalStateException("host " + index + " never ran");
+            throw new IllegalStateException("host " + id() + " never ran");
         }
         return running;
     }
 
-    private NodeId idOf(LegacySimHost other) {
-        return NodeId.of(1 + config.peers().indexOf(other.config.self()));
-    }
-
-    private List<NodeId> peerIds() {
-        return config.peers().stream()
-                .map(peer -> NodeId.of(1 + config.peers().indexOf(peer)))
-                .toList();
+    private NodeId idOf(MemberIdentity peer) {
+        return NodeId.of(1 + config.peers().indexOf(peer));
     }
 
     /// The host's wall clock; the clocks of the hosts are up to a few seconds apart.
     WallTime wall() {
-        long micros = cluster.now().nanos() / 1_000 + 1_700_000_000_000_000L + index * 613_000L;
+        long micros = cluster.now().nanos() / 1_000 + 1_700_000_000_000_000L + id() * 613_000L;
         return new WallTime(micros / 1_000_000, micros % 1_000_000);
     }
 }

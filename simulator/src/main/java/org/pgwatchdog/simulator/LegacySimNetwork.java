@@ -2,9 +2,9 @@ package org.pgwatchdog.simulator;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.legacy.LegacyEffect;
 import org.pgwatchdog.core.legacy.LegacyEvent;
@@ -31,28 +31,20 @@ final class LegacySimNetwork {
     private final Prng prng;
     private final LegacyPacketCodec codec = new LegacyPacketCodec(LegacyGeneration.G2, KEY);
     private final LegacyHeartbeatCodec heartbeats = new LegacyHeartbeatCodec(KEY);
-    private final TreeSet<String> cuts = new TreeSet<>();
+    final Cuts cuts;
     private final TreeMap<Long, Exchange> open = new TreeMap<>();
     private final TreeMap<String, Line> lines = new TreeMap<>();
     private long lastExchange;
     private Ratio heartbeatLoss = Ratio.NEVER;
     private Duration slowest = Duration.ZERO;
 
-    LegacySimNetwork(LegacySimulation cluster, Prng prng) {
+    LegacySimNetwork(LegacySimulation cluster, Prng prng, int hosts) {
         this.cluster = cluster;
         this.prng = prng;
+        this.cuts = new Cuts(hosts, () -> {});
     }
 
     // Faults.
-
-    void cut(int one, int other) {
-        cuts.add(one + ">" + other);
-        cuts.add(other + ">" + one);
-    }
-
-    void cutOneWay(int from, int to) {
-        cuts.add(from + ">" + to);
-    }
 
     /// Sets the maximum additional delay of packets; zero for none.
     void delay(Duration most) {
@@ -60,7 +52,7 @@ final class LegacySimNetwork {
     }
 
     boolean isCut() {
-        return !cuts.isEmpty() || !slowest.isZero();
+        return cuts.any() || !slowest.isZero();
     }
 
     void lose(Ratio ratio) {
@@ -68,13 +60,9 @@ final class LegacySimNetwork {
     }
 
     void heal() {
-        cuts.clear();
+        cuts.healAll();
         heartbeatLoss = Ratio.NEVER;
         slowest = Duration.ZERO;
-    }
-
-    private boolean carries(LegacySimHost from, LegacySimHost to) {
-        return !cuts.contains(from.index() + ">" + to.index());
     }
 
     private Duration latency() {
@@ -102,7 +90,7 @@ final class LegacySimNetwork {
         Exchange(LegacySimHost from, LegacySimHost to, LegacyEffect.Ask ask) {
             this.from = from;
             this.to = to;
-            this.life = from.life();
+            this.life = from.lifeNumber();
             this.ask = ask;
         }
 
@@ -112,7 +100,7 @@ final class LegacySimNetwork {
             }
             ended = true;
             open.remove(number);
-            if (from.life() == life) {
+            if (from.lifeNumber() == life) {
                 from.deliver(outcome);
             }
             Line line = line(from, to);
@@ -140,7 +128,7 @@ final class LegacySimNetwork {
     }
 
     private Line line(LegacySimHost from, LegacySimHost to) {
-        return lines.computeIfAbsent(from.index() + ">" + to.index(), _ -> new Line());
+        return lines.computeIfAbsent(from + ">" + to, _ -> new Line());
     }
 
     private void next(Line line) {
@@ -155,20 +143,20 @@ final class LegacySimNetwork {
     }
 
     private void arrive(Exchange exchange, byte[] packet) {
-        if (exchange.ended || !carries(exchange.from, exchange.to)) {
+        if (exchange.ended || !cuts.passes(exchange.from, exchange.to)) {
             return;
         }
-        if (!exchange.to.isRunning()) {
+        if (exchange.to.life().isEmpty()) {
             cluster.after(
                     latency(),
                     () -> {
-                        if (carries(exchange.to, exchange.from)) {
+                        if (cuts.passes(exchange.to, exchange.from)) {
                             exchange.fail(Failure.REFUSED);
                         }
                     });
             return;
         }
-        exchange.connected = carries(exchange.to, exchange.from);
+        exchange.connected = cuts.passes(exchange.to, exchange.from);
         LegacyPacket read = codec.decode(packet);
         if (!codec.check(read).isAcceptable()) {
             throw Violation.safety("our own hash does not fit: " + read);
@@ -189,7 +177,7 @@ final class LegacySimNetwork {
         cluster.after(
                 latency(),
                 () -> {
-                    if (!carries(exchange.to, exchange.from)) {
+                    if (!cuts.passes(exchange.to, exchange.from)) {
                         return;
                     }
                     if (packet.isEmpty()) {
@@ -203,7 +191,7 @@ final class LegacySimNetwork {
 
     /// Handles the death of a process: the connections of all requests to it end.
     void died(LegacySimHost host) {
-        for (Exchange exchange : java.util.List.copyOf(open.values())) {
+        for (Exchange exchange : List.copyOf(open.values())) {
             if (exchange.to == host) {
                 answer(exchange.number, Optional.empty());
             }
@@ -221,7 +209,7 @@ final class LegacySimNetwork {
                                 from.wall(),
                                 from.shown()));
         for (LegacySimHost to : cluster.hosts()) {
-            if (to != from && carries(from, to) && !prng.chance(heartbeatLoss)) {
+            if (to != from && cuts.passes(from, to) && !prng.chance(heartbeatLoss)) {
                 cluster.after(latency(), () -> hear(from, to, datagram));
             }
         }

@@ -70,8 +70,7 @@ final class LegacySimPool {
         long ticket = cluster.nextTicket();
         asked.put(ticket, change);
         askedAt.put(change, cluster.now());
-        host.deliver(
-                new LegacyEvent.Shared(new Event.FailoverWanted(ticket, request, "simulated")));
+        host.deliver(new Event.FailoverWanted(ticket, request, "simulated"));
         cluster.after(PATIENCE, () -> askAgain(change));
     }
 

@@ -52,12 +52,16 @@ public final class LegacySimulation {
 
     private static final int LEAST_NODES = 2;
 
+    /// What the clocks of the hosts show when a run begins. Not zero, like a real uptime.
+    private static final long UPTIME_NANOS = 1_000_000_000L;
+
     private final SimulationOptions options;
     private final LegacyCore.Maker cores;
     private final Timeline timeline = new Timeline();
     private final Trace trace;
     private final List<LegacySimHost> hosts = new ArrayList<>();
     private final LegacySimNetwork network;
+    final SimSegment<LegacySimHost> segment;
     private final LegacyInterlockChecker interlock = new LegacyInterlockChecker(this);
     private final LegacyTrouble trouble;
     private final Prng calm;
@@ -77,7 +81,8 @@ public final class LegacySimulation {
         this.out = out;
         Seed seed = new Seed(options.seed());
         this.trace = new Trace(timeline, out, everyStep);
-        this.network = new LegacySimNetwork(this, seed.derive("network"));
+        int count = Math.max(LEAST_NODES, options.nodes());
+        this.network = new LegacySimNetwork(this, seed.derive("network"), count);
         this.trouble =
                 new LegacyTrouble(
                         this,
@@ -85,12 +90,13 @@ public final class LegacySimulation {
                         seed.derive("nemesis"),
                         options.profile() == Profile.LEGACY_HARSH);
         this.calm = seed.derive("calm");
-        int count = Math.max(LEAST_NODES, options.nodes());
+
         for (int index = 0; index < count; index++) {
             hosts.add(
                     new LegacySimHost(
                             this, index, configOf(index, count), seed.derive("host-" + index)));
         }
+        this.segment = new SimSegment<>(timeline, hosts);
     }
 
     private static LegacyConfig configOf(int index, int count) {
@@ -124,9 +130,13 @@ public final class LegacySimulation {
         return cores;
     }
 
-    /// The current time. It does not start at zero, like a real uptime.
+    /// The time on the hosts' clocks.
     MonotonicTime now() {
-        return new MonotonicTime(timeline.now() + 1_000_000_000L);
+        return new MonotonicTime(timeline.now() + UPTIME_NANOS);
+    }
+
+    long virtual(MonotonicTime time) {
+        return time.nanos() - UPTIME_NANOS;
     }
 
     void after(Duration delay, Runnable action) {
@@ -157,7 +167,7 @@ public final class LegacySimulation {
     }
 
     boolean isAddressBeyond(LegacySimHost host) {
-        return hosts.stream().anyMatch(other -> other != host && other.hasAddress());
+        return segment.holders().stream().anyMatch(other -> other != host);
     }
 
     void traced(LegacySimHost host, LegacyEvent event, List<LegacyEffect> effects) {
@@ -166,11 +176,11 @@ public final class LegacySimulation {
             if (effect instanceof LegacyEffect.Shared(Effect.Notice(var code, _, var text))) {
                 codes.add(code);
                 if (code == NoticeCode.STATE_CHANGED) {
-                    trace.note("n" + host.index(), text);
+                    trace.note("n" + host.id(), text);
                 }
             }
         }
-        trace.step(host.index(), event, effects, codes);
+        trace.step(host.id(), event, effects, codes);
     }
 
     /// Whether two active nodes are accepted, because the cluster is a pair that was cut recently.
@@ -183,8 +193,7 @@ public final class LegacySimulation {
         if (network.isCut() && hosts.size() == LEAST_NODES) {
             excused = now().plus(PAIR_HEALS);
         }
-        List<Integer> holders =
-                hosts.stream().filter(LegacySimHost::hasAddress).map(LegacySimHost::index).toList();
+        List<Integer> holders = segment.holders().stream().map(Host::id).toList();
         if (holders.size() > 1 && !isExcused()) {
             throw Violation.safety("the address is on " + holders);
         }
@@ -273,13 +282,13 @@ public final class LegacySimulation {
         boolean settled = true;
         for (LegacySimHost host : hosts) {
             Optional<LegacyPhase> phase = host.phase();
-            phases.add(phase + (host.hasAddress() ? " with the address" : ""));
+            phases.add(phase + (segment.holds(host) ? " with the address" : ""));
             boolean leads = phase.equals(Optional.of(LegacyPhase.ACTIVE));
             if (leads) {
-                active.add(host.index());
+                active.add(host.id());
             }
             settled &= leads || phase.equals(Optional.of(LegacyPhase.STANDBY));
-            settled &= leads == host.hasAddress();
+            settled &= leads == segment.holds(host);
         }
         if (!settled || active.size() != 1) {
             throw Violation.liveness(what + ": " + phases);

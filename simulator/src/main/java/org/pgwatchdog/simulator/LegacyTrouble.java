@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.core.event.Event;
-import org.pgwatchdog.core.legacy.LegacyEvent;
 
 /// The faults of a legacy cluster: processes are killed, stopped, frozen and cut off, heartbeats are lost, switchovers
 /// ordered, backends reported dead. The harsh variant adds faults that no single failure causes: packets take seconds,
@@ -82,11 +81,8 @@ final class LegacyTrouble {
                 cluster.after(howLong, () -> cluster.network().lose(Ratio.NEVER));
             }
             case 8 -> {
-                trace.note("n" + host.index(), "is to hand over");
-                host.deliver(
-                        new LegacyEvent.Shared(
-                                new Event.SwitchoverRequested(
-                                        cluster.nextTicket(), Optional.empty())));
+                trace.note("n" + host.id(), "is to hand over");
+                host.deliver(new Event.SwitchoverRequested(cluster.nextTicket(), Optional.empty()));
             }
             case BACKEND -> cluster.changeBackend(prng, Ratio.percent(60));
             case 10, 11 -> splitInTwo(howLong);
@@ -108,8 +104,7 @@ final class LegacyTrouble {
 
     /// The host with the address, or else a random one.
     private LegacySimHost active() {
-        return cluster.hosts().stream()
-                .filter(LegacySimHost::hasAddress)
+        return cluster.segment.holders().stream()
                 .findFirst()
                 .orElseGet(() -> prng.pick(cluster.hosts()));
     }
@@ -133,38 +128,32 @@ final class LegacyTrouble {
             rest.remove(next);
             apart.add(next);
         }
-        trace.note("all", "falls in two: " + apart.stream().map(LegacySimHost::index).toList());
-        for (LegacySimHost one : apart) {
-            rest.forEach(other -> cluster.network().cut(one.index(), other.index()));
-        }
-        healAfter(howLong);
+        trace.note("all", "falls in two: " + apart.stream().map(Host::id).toList());
+        cutFor(howLong, Cuts.between(apart, rest));
     }
 
     private void killed(LegacySimHost host, Duration howLong) {
-        trace.note("n" + host.index(), "killed");
+        trace.note("n" + host.id(), "killed");
         host.kill();
         cluster.network().died(host);
         cluster.after(howLong, host::start);
     }
 
     private void stopped(LegacySimHost host, Duration howLong) {
-        trace.note("n" + host.index(), "stopped in order");
-        host.stop();
+        trace.note("n" + host.id(), "stopped in order");
+        host.deliver(new Event.ShutdownRequested("stop"));
         cluster.after(howLong.plus(STOPPING), host::start);
     }
 
     private void frozen(LegacySimHost host, Duration howLong) {
-        trace.note("n" + host.index(), "frozen");
+        trace.note("n" + host.id(), "frozen");
         host.freeze();
         cluster.after(howLong, host::thaw);
     }
 
     private void isolated(LegacySimHost host, Duration howLong) {
-        trace.note("n" + host.index(), "cut off");
-        cluster.hosts().stream()
-                .filter(other -> other != host)
-                .forEach(other -> cluster.network().cut(host.index(), other.index()));
-        healAfter(howLong);
+        trace.note("n" + host.id(), "cut off");
+        cutFor(howLong, Cuts.between(List.of(host), cluster.hosts()));
     }
 
     private void cut(LegacySimHost one, LegacySimHost other, Duration howLong) {
@@ -172,16 +161,17 @@ final class LegacyTrouble {
             return;
         }
         boolean oneWay = prng.chance(Ratio.percent(40));
-        trace.note("n" + one.index(), (oneWay ? "not heard by n" : "cut from n") + other.index());
-        if (oneWay) {
-            cluster.network().cutOneWay(one.index(), other.index());
-        } else {
-            cluster.network().cut(one.index(), other.index());
-        }
-        healAfter(howLong);
+        trace.note("n" + one.id(), (oneWay ? "not heard by n" : "cut from n") + other.id());
+        cutFor(
+                howLong,
+                oneWay
+                        ? List.of(new Cuts.Link(one.id(), other.id()))
+                        : Cuts.between(List.of(one), List.of(other)));
     }
 
-    private void healAfter(Duration howLong) {
+    /// Cuts the links, and heals the whole network after that time.
+    private void cutFor(Duration howLong, List<Cuts.Link> links) {
+        cluster.network().cuts.cut(links);
         cluster.after(
                 howLong,
                 () -> {

@@ -1,6 +1,7 @@
 package org.pgwatchdog.simulator;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -38,12 +39,7 @@ final class LocalFaults {
     void pullCable(SimHost host) {
         if (cablesOut.add(host.id())) {
             cluster.trace().note("n" + host.id(), "cable out");
-            for (SimHost other : cluster.hosts()) {
-                if (other != host) {
-                    cluster.network().cut(host.id(), other.id());
-                    cluster.network().cut(other.id(), host.id());
-                }
-            }
+            cluster.network().cuts.cut(Cuts.between(List.of(host), cluster.hosts()));
             reportNetwork(host);
         }
     }
@@ -51,12 +47,11 @@ final class LocalFaults {
     void plugCable(SimHost host) {
         if (cablesOut.remove(host.id())) {
             cluster.trace().note("n" + host.id(), "cable back");
-            for (SimHost other : cluster.hosts()) {
-                if (!cablesOut.contains(other.id())) {
-                    cluster.network().heal(host.id(), other.id());
-                    cluster.network().heal(other.id(), host.id());
-                }
-            }
+            List<SimHost> plugged =
+                    cluster.hosts().stream()
+                            .filter(other -> !cablesOut.contains(other.id()))
+                            .toList();
+            cluster.network().cuts.heal(Cuts.between(List.of(host), plugged));
             reportNetwork(host);
         }
     }

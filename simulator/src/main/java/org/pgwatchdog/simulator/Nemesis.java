@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.core.model.WatchdogState;
+import org.pgwatchdog.simulator.Cuts.Link;
 
 /// Causes the faults of a profile and repairs everything at the end. Each seed uses a random subset of the faults
 /// (swarm testing). All choices come from its own random generator.
@@ -60,7 +61,7 @@ final class Nemesis {
         cluster.restartByItself();
         cluster.vipConduct(VipConduct.PROMPT);
         cluster.network().datagramFaults(SimNetwork.DatagramFaults.NONE);
-        cluster.network().healAll();
+        cluster.network().cuts.healAll();
         cluster.localFaults().repairAll();
         cluster.databaseFaults().repairAll();
         cluster.configFiles().end();
@@ -243,16 +244,7 @@ final class Nemesis {
     }
 
     private void cut(List<SimHost> side) {
-        List<int[]> links = new ArrayList<>();
-        for (SimHost inside : side) {
-            for (SimHost outside : cluster.hosts()) {
-                if (!side.contains(outside)) {
-                    links.add(new int[] {inside.id(), outside.id()});
-                    links.add(new int[] {outside.id(), inside.id()});
-                }
-            }
-        }
-        cutLinks(links, "cut off: " + side.stream().map(host -> "n" + host.id()).toList());
+        cutLinks(Cuts.between(side, cluster.hosts()), "cut off: " + side);
     }
 
     private void cutPair(boolean bothWays) {
@@ -262,9 +254,9 @@ final class Nemesis {
         }
         int one = pair.get(prng.below(2)).id();
         int other = pair.getFirst().id() == one ? pair.getLast().id() : pair.getFirst().id();
-        List<int[]> links = new ArrayList<>(List.of(new int[] {one, other}));
+        List<Link> links = new ArrayList<>(List.of(new Link(one, other)));
         if (bothWays) {
-            links.add(new int[] {other, one});
+            links.add(new Link(other, one));
         }
         cutLinks(links, "cut: n" + one + (bothWays ? " - n" : " -> n") + other);
     }
@@ -272,27 +264,27 @@ final class Nemesis {
     private void cutOneWay() {
         SimHost victim = leader().filter(_ -> prng.chance(Ratio.percent(50))).orElseGet(this::any);
         boolean mute = prng.chance(Ratio.percent(50));
-        List<int[]> links = new ArrayList<>();
+        List<Link> links = new ArrayList<>();
         for (SimHost other : cluster.hosts()) {
             if (other != victim) {
                 links.add(
                         mute
-                                ? new int[] {victim.id(), other.id()}
-                                : new int[] {other.id(), victim.id()});
+                                ? new Link(victim.id(), other.id())
+                                : new Link(other.id(), victim.id()));
             }
         }
         cutLinks(links, "n" + victim.id() + (mute ? " cannot send" : " cannot receive"));
     }
 
-    private void cutLinks(List<int[]> links, String text) {
+    private void cutLinks(List<Link> links, String text) {
         if (links.isEmpty()) {
             return;
         }
         cluster.trace().note("", text);
-        links.forEach(link -> cluster.network().cut(link[0], link[1]));
+        cluster.network().cuts.cut(links);
         later(() -> {
             cluster.trace().note("", "healed, was " + text);
-            links.forEach(link -> cluster.network().heal(link[0], link[1]));
+            cluster.network().cuts.heal(links);
         });
     }
 

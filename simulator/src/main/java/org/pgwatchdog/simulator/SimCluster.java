@@ -39,7 +39,7 @@ final class SimCluster {
     private final Trace trace;
     private final List<SimHost> hosts;
     private final SimNetwork network;
-    private final SimSegment segment;
+    private final SimSegment<SimHost> segment;
     private final LocalFaults localFaults;
     private final HostConfigFiles configFiles;
     private final WallClocks wallClocks;
@@ -56,7 +56,7 @@ final class SimCluster {
     private final FirstAddress firstAddress;
     private final HeartbeatCodec heartbeatCodec;
     private final LeftAddresses leftAddresses;
-    private final int[] lives;
+
     private final boolean[] booting;
 
     /// How long a process that is being restarted stays away.
@@ -79,8 +79,8 @@ final class SimCluster {
         this.trace = trace;
         this.hosts = IntStream.range(0, plan.nodes()).mapToObj(SimHost::new).toList();
         this.network = new SimNetwork(timeline, seed.derive("network"), hosts.size());
-        this.segment = new SimSegment(timeline, hosts);
-        this.lives = new int[plan.nodes()];
+        this.segment = new SimSegment<>(timeline, hosts);
+
         this.booting = new boolean[plan.nodes()];
         this.aways = new Duration[plan.nodes()];
         this.votes = voteStores(seed.derive("votes"));
@@ -152,7 +152,7 @@ final class SimCluster {
         return network;
     }
 
-    SimSegment segment() {
+    SimSegment<SimHost> segment() {
         return segment;
     }
 
@@ -265,12 +265,12 @@ final class SimCluster {
         }
         int id = host.id();
         booting[id] = true;
-        int number = ++lives[id];
+        int number = host.nextLifeNumber();
         Prng prng = seed.derive("node-" + id + "-" + number);
         timeline.after(
                 prng.between(BOOT_MIN, BOOT_MAX),
                 () -> {
-                    if (lives[id] != number || !booting[id]) {
+                    if (host.lifeNumber() != number || !booting[id]) {
                         return;
                     }
                     booting[id] = false;
@@ -322,11 +322,11 @@ final class SimCluster {
 
     /// Drops the address after the death of a process, unless a new process has started by then.
     private void guard(SimHost host) {
-        int life = lives[host.id()];
+        int life = host.lifeNumber();
         timeline.after(
                 guardPrng.between(GUARD_MIN, GUARD_MAX),
                 () -> {
-                    if (lives[host.id()] == life) {
+                    if (host.lifeNumber() == life) {
                         drop(host);
                     }
                 });
@@ -361,20 +361,11 @@ final class SimCluster {
         }
     }
 
-    /// Ends a freeze. As in the daemon's loop, a passed deadline is handled before the waiting events.
     void thaw(SimHost host) {
-        if (!host.frozen()) {
-            return;
+        if (host.frozen()) {
+            trace.note("n" + host.id(), "thawed" + mark(host));
+            host.thaw(timeline.now());
         }
-        trace.note("n" + host.id(), "thawed" + mark(host));
-        host.unfreeze(timeline.now());
-        host.life()
-                .ifPresent(life -> {
-                    if (life.wakeAt() <= timeline.now()) {
-                        life.deadlineReached();
-                    }
-                });
-        host.catchUp();
     }
 
     /// Asks the process to stop, and checks that it does in time.

@@ -25,7 +25,7 @@ final class SimEscalation {
     private static final Duration KERNEL_DROP = Duration.ofSeconds(2);
 
     private final SimHost host;
-    private final SimSegment segment;
+    private final SimSegment<SimHost> segment;
     private final Timeline timeline;
     private final Prng prng;
     private final Supplier<VipConduct> conduct;
@@ -39,7 +39,11 @@ final class SimEscalation {
     private long expiry = Long.MAX_VALUE;
 
     SimEscalation(
-            SimHost host, SimSegment segment, Timeline timeline, Prng prng, Services services) {
+            SimHost host,
+            SimSegment<SimHost> segment,
+            Timeline timeline,
+            Prng prng,
+            Services services) {
         this.host = host;
         this.segment = segment;
         this.timeline = timeline;

@@ -11,54 +11,24 @@ import org.pgwatchdog.core.model.Durations;
 final class SimNetwork {
     private final Timeline timeline;
     private final Prng prng;
-    private final boolean[][] cut;
+    final Cuts cuts;
     private final List<SimStream> streams = new ArrayList<>();
     private DatagramFaults datagramFaults = DatagramFaults.NONE;
 
     SimNetwork(Timeline timeline, Prng prng, int hosts) {
         this.timeline = timeline;
         this.prng = prng;
-        this.cut = new boolean[hosts][hosts];
+        this.cuts = new Cuts(hosts, this::resumeStalled);
     }
 
     /// Whether packets from `from` reach `to`.
     boolean passes(SimHost from, SimHost to) {
-        return from.powered() && to.powered() && !cut[from.id()][to.id()];
+        return from.powered() && to.powered() && cuts.passes(from, to);
     }
 
     /// Whether two running processes can reach each other.
     boolean joined(SimHost one, SimHost other) {
         return one.running() && other.running() && passes(one, other) && passes(other, one);
-    }
-
-    void cut(int from, int to) {
-        cut[from][to] = true;
-    }
-
-    void heal(int from, int to) {
-        if (cut[from][to]) {
-            cut[from][to] = false;
-            resumeStalled();
-        }
-    }
-
-    void healAll() {
-        for (int from = 0; from < cut.length; from++) {
-            for (int to = 0; to < cut.length; to++) {
-                heal(from, to);
-            }
-        }
-    }
-
-    boolean anythingCut() {
-        for (boolean[] row : cut) {
-            for (boolean one : row) {
-                if (one) {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 
     /// Whether data sent during a cut still waits for its repetition.

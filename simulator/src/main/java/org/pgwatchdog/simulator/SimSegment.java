@@ -1,61 +1,61 @@
 package org.pgwatchdog.simulator;
 
-import java.util.Arrays;
 import java.util.List;
 
-/// The network segment of the virtual IP. It knows which hosts would answer for the address, and since when. A kernel
-/// drops the address when its time is over. The class does not know which host should have the address.
-final class SimSegment {
-    private static final long NOT_HELD = -1;
-
+/// The network segment of the virtual IP. It knows which hosts would answer for the address. A kernel drops the address
+/// when its time is over. The class does not know which host should have the address.
+///
+/// @param <H> the hosts
+final class SimSegment<H extends Host<?>> {
     private final Timeline timeline;
-    private final List<SimHost> hosts;
-    private final long[] heldSince;
+    private final List<H> hosts;
+    private final boolean[] raised;
     private final long[] expires;
 
-    SimSegment(Timeline timeline, List<SimHost> hosts) {
+    SimSegment(Timeline timeline, List<H> hosts) {
         this.timeline = timeline;
         this.hosts = hosts;
-        this.heldSince = new long[hosts.size()];
+        this.raised = new boolean[hosts.size()];
         this.expires = new long[hosts.size()];
-        Arrays.fill(heldSince, NOT_HELD);
     }
 
     /// Adds the address to a host whose kernel keeps it until `expiry`, in virtual time.
-    void raise(SimHost host, long expiry) {
-        if (expiry <= timeline.now()) {
-            return;
+    void raise(H host, long expiry) {
+        if (timeline.now() < expiry) {
+            raised[host.id()] = true;
+            expires[host.id()] = expiry;
         }
-        if (!holds(host)) {
-            heldSince[host.id()] = timeline.now();
-        }
-        expires[host.id()] = expiry;
     }
 
     /// Changes the time until which the kernel keeps the address, if it is there.
-    void renew(SimHost host, long expiry) {
+    void renew(H host, long expiry) {
         if (holds(host)) {
             expires[host.id()] = expiry;
         }
     }
 
+    /// The same, but an address whose time is over comes back, unless it was dropped.
+    void renewOrRevive(H host, long expiry) {
+        expires[host.id()] = expiry;
+    }
+
     /// Delays the moment at which the kernel drops the address.
-    void linger(SimHost host, long nanos) {
+    void linger(H host, long nanos) {
         if (holds(host)) {
             expires[host.id()] += nanos;
         }
     }
 
-    void drop(SimHost host) {
-        heldSince[host.id()] = NOT_HELD;
+    void drop(H host) {
+        raised[host.id()] = false;
     }
 
-    boolean holds(SimHost host) {
-        return heldSince[host.id()] != NOT_HELD && timeline.now() < expires[host.id()];
+    boolean holds(H host) {
+        return raised[host.id()] && timeline.now() < expires[host.id()];
     }
 
     /// The hosts that hold the address, including those whose process is dead.
-    List<SimHost> holders() {
+    List<H> holders() {
         return hosts.stream().filter(this::holds).toList();
     }
 }

@@ -30,7 +30,7 @@ final class Takeovers {
     boolean mayStrike() {
         return fault == null
                 && cluster.localFaults().isQuiet()
-                && !cluster.network().anythingCut()
+                && !cluster.network().cuts.any()
                 && !cluster.network().anythingHeldBack()
                 && cluster.hosts().stream().allMatch(Takeovers::reachesAll)
                 && FinalChecker.complaints(cluster).isEmpty();

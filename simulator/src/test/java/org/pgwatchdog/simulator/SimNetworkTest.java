@@ -68,7 +68,7 @@ final class SimNetworkTest {
 
     @Test
     void aHoleMeansATimeout() {
-        network.cut(1, 0);
+        network.cuts.cut(1, 0);
         connect();
         run(NetworkTimes.CONNECT_TIMEOUT.minusMillis(1));
         assertThat(news).isEmpty();
@@ -78,10 +78,10 @@ final class SimNetworkTest {
 
     @Test
     void aShortHoleIsBridgedByTheSecondTry() {
-        network.cut(0, 1);
+        network.cuts.cut(0, 1);
         connect();
         run(Duration.ofMillis(500));
-        network.heal(0, 1);
+        network.cuts.heal(0, 1);
         run(Duration.ofSeconds(2));
         assertThat(news).containsExactly("opened");
     }
@@ -89,11 +89,11 @@ final class SimNetworkTest {
     @Test
     void aCutHoldsBytesBackAndLosesNone() {
         SimEndpoint near = connected();
-        network.cut(0, 1);
+        network.cuts.cut(0, 1);
         near.write("held".getBytes(StandardCharsets.US_ASCII));
         run(Duration.ofSeconds(10));
         assertThat(read.size()).isZero();
-        network.heal(0, 1);
+        network.cuts.heal(0, 1);
         run(NetworkTimes.REPEAT_MAX.plusSeconds(1));
         assertThat(read.toString(StandardCharsets.US_ASCII)).isEqualTo("held");
         assertThat(news).containsExactly("opened");
@@ -102,7 +102,7 @@ final class SimNetworkTest {
     @Test
     void theOtherDirectionOfAOneWayCutWorks() {
         SimEndpoint near = connected();
-        network.cut(1, 0);
+        network.cuts.cut(1, 0);
         near.write("through".getBytes(StandardCharsets.US_ASCII));
         run(Duration.ofSeconds(1));
         assertThat(read.toString(StandardCharsets.US_ASCII)).isEqualTo("through");
@@ -111,7 +111,7 @@ final class SimNetworkTest {
     @Test
     void aVeryLongCutBreaksTheConnectionForTheSender() {
         SimEndpoint near = connected();
-        network.cut(0, 1);
+        network.cuts.cut(0, 1);
         near.write("never".getBytes(StandardCharsets.US_ASCII));
         run(NetworkTimes.GIVE_UP_MAX.plusSeconds(1));
         assertThat(news).containsExactly("opened", "closed connection timed out");
@@ -150,8 +150,7 @@ final class SimNetworkTest {
         near.close();
         run(Duration.ofSeconds(5));
         assertThat(read.size()).isZero();
-        hosts.get(1).unfreeze(0);
-        hosts.get(1).catchUp();
+        hosts.get(1).thaw(0);
         assertThat(read.toString(StandardCharsets.US_ASCII)).isEqualTo("onetwo");
     }
 
