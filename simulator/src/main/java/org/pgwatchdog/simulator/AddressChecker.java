@@ -2,7 +2,6 @@ package org.pgwatchdog.simulator;
 
 import java.time.Duration;
 import java.util.Arrays;
-import org.pgwatchdog.core.model.WatchdogState;
 
 /// Checks at every moment which hosts hold the virtual IP.
 ///
@@ -24,7 +23,7 @@ final class AddressChecker {
 
     AddressChecker(SimCluster cluster) {
         this.cluster = cluster;
-        this.besideNatives = !cluster.plan().natives().isEmpty();
+        this.besideNatives = cluster.plan().hasNatives();
         this.aloneSince = new long[cluster.plan().nodes()];
         this.aloneAndWatchingSince = new long[cluster.plan().nodes()];
         this.notLeadingSince = new long[cluster.plan().nodes()];
@@ -49,7 +48,7 @@ final class AddressChecker {
             holders += paused && besideNatives ? 0 : 1;
             checkAlone(life, !paused && isAlone(host), bounds);
             boolean unasked =
-                    !leads(life)
+                    !host.leads()
                             && !cluster.agreedOverlap().isHandingOver(host)
                             && !cluster.leftAddresses().isUnguarded(host);
             notLeadingSince[id] = since(notLeadingSince[id], unasked);
@@ -103,20 +102,11 @@ final class AddressChecker {
                         .formatted(what, most.toMillis() / 1000.0 + " s"));
     }
 
-    private static boolean leads(NodeLife life) {
-        return life.snapshot().localNode().state() == WatchdogState.LEADER;
-    }
-
     private boolean isAlone(SimHost host) {
         if (!cluster.configFiles().fixedMembership()) {
             return false;
         }
-        int heard = cluster.witnessStore().isReachedBy(host) ? 1 : 0;
-        for (SimHost other : cluster.hosts()) {
-            if (other != host && cluster.network().joined(host, other)) {
-                heard++;
-            }
-        }
-        return heard < cluster.plan().standbysNeeded();
+        int store = cluster.witnessStore().isReachedBy(host) ? 1 : 0;
+        return cluster.peersOf(host) + store < cluster.plan().standbysNeeded();
     }
 }

@@ -197,11 +197,12 @@ record ClusterPlan(
 
     /// The number of standbys that a leader needs to raise the address while all nodes count (protocol v4, 10.4).
     int standbysNeeded() {
-        int nodes = nodes();
-        if (nodes % 2 == 1) {
-            return (nodes - 1) / 2;
-        }
-        return (nodes - 2) / 2 + (halfVotes() ? 0 : 1);
+        return majorityOf(nodes(), halfVotes()) - 1;
+    }
+
+    /// The number of votes needed by protocol v4, 10.4. Computed here, because a checker must not use the code that it checks.
+    static int majorityOf(int members, boolean halfVotes) {
+        return members / 2 + (members % 2 == 1 || !halfVotes ? 1 : 0);
     }
 
     String describe() {

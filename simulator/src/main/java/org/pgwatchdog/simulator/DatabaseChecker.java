@@ -117,7 +117,9 @@ final class DatabaseChecker {
             throw failure(life, operation, "decides with " + known.quorum());
         }
         if (rules.requireConsensus()) {
-            int needed = votesRequired(known.memberRemoteCount() + 1, life.config().halfVotes());
+            int needed =
+                    ClusterPlan.majorityOf(
+                            known.memberRemoteCount() + 1, life.config().halfVotes());
             // The store's vote may be as old as that of a node.
             if (cluster.witnessStore().hasBacked(life.host(), PendingFailovers.DECISION_AGE_MAX)) {
                 needed--;
@@ -150,11 +152,6 @@ final class DatabaseChecker {
             }
         }
         return everyRequestCounts ? count : voters.size();
-    }
-
-    /// The number of votes needed by protocol v4, 10.4.
-    private static int votesRequired(int members, boolean halfVotes) {
-        return members / 2 + (members % 2 == 1 || !halfVotes ? 1 : 0);
     }
 
     /// Handles an event of a core, which may report the end of work by its bridge or by a leader.

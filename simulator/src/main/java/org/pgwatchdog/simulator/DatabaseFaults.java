@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.core.message.FailoverKind;
 import org.pgwatchdog.core.model.BackendStatuses;
-import org.pgwatchdog.core.model.WatchdogState;
 
 /// Faults of the databases and of the connections to them, and the operator who attaches databases that have recovered.
 final class DatabaseFaults {
@@ -38,13 +37,11 @@ final class DatabaseFaults {
     private void round() {
         SimHost host = prng.pick(cluster.hosts());
         for (int database = 0; database < SimDatabases.COUNT; database++) {
-            int wanted = database;
+
             boolean attach =
                     cluster.databases().isAlive(database) && cluster.pool(host).isDown(database);
             if (attach && host.running()) {
-                host.life()
-                        .flatMap(NodeLife::bridge)
-                        .ifPresent(bridge -> bridge.order(FailoverKind.FAILBACK, wanted));
+                order(host, FailoverKind.FAILBACK, database);
             }
         }
         begin();
@@ -67,19 +64,18 @@ final class DatabaseFaults {
         SimHost host = prng.pick(cluster.hosts());
         int database = prng.below(SimDatabases.COUNT);
         if (host.running() && database != cluster.databases().primary()) {
-            cluster.trace().note("n" + host.id(), "its operator detaches db" + database);
-            host.life()
-                    .flatMap(NodeLife::bridge)
-                    .ifPresent(bridge -> bridge.order(FailoverKind.DEGENERATE, database));
+            cluster.trace().note(host, "its operator detaches db" + database);
+            order(host, FailoverKind.DEGENERATE, database);
         }
+    }
+
+    private static void order(SimHost host, FailoverKind kind, int database) {
+        host.life().flatMap(NodeLife::bridge).ifPresent(bridge -> bridge.order(kind, database));
     }
 
     /// Cuts some pools off from a database. Returns the action that repairs it.
     Runnable loseWay(List<SimHost> hosts, int database) {
-        cluster.trace()
-                .note(
-                        "db" + database,
-                        "out of reach of " + hosts.stream().map(host -> "n" + host.id()).toList());
+        cluster.trace().note("db" + database, "out of reach of " + hosts);
         hosts.forEach(host -> cluster.databases().cut(host, database));
         return () -> hosts.forEach(host -> cluster.databases().heal(host, database));
     }
@@ -114,11 +110,11 @@ final class DatabaseFaults {
             if (life == null) {
                 continue;
             }
-            if (life.snapshot().localNode().state() == WatchdogState.LEADER) {
+            if (host.leads()) {
                 expected = Optional.of(cluster.pool(host).book());
             }
             if (life.bridge().map(SimBridge::isBusy).orElse(false)) {
-                complaints.add("n" + host.id() + " still works on a database");
+                complaints.add(host + " still works on a database");
             }
         }
         expected.ifPresentOrElse(

@@ -31,11 +31,11 @@ final class FailoverCommands {
     private @Nullable Order current;
     private boolean dead;
 
-    FailoverCommands(NodeLife life, SimCluster cluster, Prng prng) {
+    FailoverCommands(NodeLife life, SimCluster cluster) {
         this.life = life;
         this.cluster = cluster;
         this.pool = cluster.pool(life.host());
-        this.prng = prng;
+        this.prng = life.prng();
     }
 
     private static final class Order {

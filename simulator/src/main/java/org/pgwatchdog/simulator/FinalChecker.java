@@ -3,6 +3,7 @@ package org.pgwatchdog.simulator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.WatchdogState;
@@ -16,10 +17,7 @@ final class FinalChecker {
     /// The problems; empty if the cluster is settled.
     static List<String> complaints(SimCluster cluster) {
         List<String> complaints = new ArrayList<>();
-        List<SimHost> leaders = new ArrayList<>();
-        for (SimHost host : cluster.hosts()) {
-            state(host).filter(WatchdogState.LEADER::equals).ifPresent(_ -> leaders.add(host));
-        }
+        List<SimHost> leaders = cluster.hosts().stream().filter(SimHost::leads).toList();
         if (leaders.size() != 1) {
             complaints.add(leaders.size() + " leaders: " + states(cluster));
             return complaints;
@@ -28,7 +26,7 @@ final class FinalChecker {
         for (SimHost host : cluster.hosts()) {
             NodeLife life = host.life().orElse(null);
             if (life == null) {
-                complaints.add("n" + host.id() + " does not run");
+                complaints.add(host + " does not run");
                 continue;
             }
             if (host != leader) {
@@ -36,7 +34,7 @@ final class FinalChecker {
             }
             checkView(cluster, life, complaints);
             if (life.escalation().isBusy()) {
-                complaints.add("n" + host.id() + " still works on the address");
+                complaints.add(host + " still works on the address");
             }
         }
         leader.life().ifPresent(life -> checkLeader(cluster, life, complaints));
@@ -55,15 +53,15 @@ final class FinalChecker {
 
     private static void checkStandby(NodeLife life, SimHost leader, List<String> complaints) {
         ClusterSnapshot snapshot = life.snapshot();
-        String name = "n" + life.host().id();
+        SimHost host = life.host();
         if (snapshot.localNode().state() != WatchdogState.STANDBY) {
-            complaints.add(name + " is " + snapshot.localNode().state());
+            complaints.add(host + " is " + snapshot.localNode().state());
         }
         if (!snapshot.leader().equals(Optional.of(NodeId.of(leader.id())))) {
-            complaints.add(name + " takes " + snapshot.leader() + " for the leader");
+            complaints.add(host + " takes " + snapshot.leader() + " for the leader");
         }
         if (snapshot.vip() != ClusterSnapshot.VipPhase.IDLE) {
-            complaints.add(name + " has its address " + snapshot.vip());
+            complaints.add(host + " has its address " + snapshot.vip());
         }
     }
 
@@ -74,7 +72,7 @@ final class FinalChecker {
                 continue;
             }
             WatchdogState seen = life.snapshot().node(other.id()).orElseThrow().state();
-            state(other)
+            other.state()
                     .filter(is -> is != seen)
                     .ifPresent(is ->
                             complaints.add(
@@ -85,46 +83,32 @@ final class FinalChecker {
 
     private static void checkLeader(SimCluster cluster, NodeLife life, List<String> complaints) {
         ClusterSnapshot snapshot = life.snapshot();
-        String name = "n" + life.host().id();
+        SimHost host = life.host();
         if (snapshot.standbyCount() != cluster.plan().nodes() - 1) {
-            complaints.add(name + " counts " + snapshot.standbyCount() + " standbys");
+            complaints.add(host + " counts " + snapshot.standbyCount() + " standbys");
         }
         if (!snapshot.quorum().permitsEscalation()) {
-            complaints.add(name + " leads all nodes without a quorum: " + snapshot.quorum());
+            complaints.add(host + " leads all nodes without a quorum: " + snapshot.quorum());
         }
         if (snapshot.vip() != ClusterSnapshot.VipPhase.ESCALATED) {
             boolean unleased =
                     cluster.plan().lease().isPresent() && snapshot.leaseRemaining().isEmpty();
             complaints.add(
-                    name
+                    host
                             + " leads with its address "
                             + snapshot.vip()
                             + (unleased ? ", without a lease in term " + snapshot.term() : ""));
         }
         List<SimHost> holders = cluster.segment().holders();
-        if (!holders.equals(List.of(life.host()))) {
-            complaints.add(
-                    "the address is on "
-                            + holders.stream().map(host -> "n" + host.id()).toList()
-                            + ", not on "
-                            + name);
+        if (!holders.equals(List.of(host))) {
+            complaints.add("the address is on " + holders + ", not on " + host);
         }
     }
 
     /// The states of all nodes, for reports.
     static String states(SimCluster cluster) {
-        StringBuilder text = new StringBuilder();
-        for (SimHost host : cluster.hosts()) {
-            text.append(text.isEmpty() ? "" : ", ")
-                    .append("n")
-                    .append(host.id())
-                    .append(' ')
-                    .append(state(host).map(WatchdogState::label).orElse("down"));
-        }
-        return text.toString();
-    }
-
-    private static Optional<WatchdogState> state(SimHost host) {
-        return host.life().map(life -> life.snapshot().localNode().state());
+        return cluster.hosts().stream()
+                .map(host -> host + " " + host.state().map(WatchdogState::label).orElse("down"))
+                .collect(Collectors.joining(", "));
     }
 }

@@ -1,12 +1,14 @@
 package org.pgwatchdog.simulator;
 
 import static org.pgwatchdog.core.model.Durations.longer;
-import static org.pgwatchdog.core.model.Durations.shorter;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.WatchdogConfig;
 
@@ -132,7 +134,7 @@ final class HostConfigFiles {
         Duration deadtime =
                 longer(
                         keepalive.multipliedBy(prng.between(BEATS_MIN, 8)),
-                        longestKeepalive().multipliedBy(BEATS_MIN));
+                        Collections.max(ofAll(NodeSettings::keepalive)).multipliedBy(BEATS_MIN));
         boolean halfVotes = files.size() % 2 == 1 && prng.chance(Ratio.percent(50));
         Optional<WatchdogConfig.Lease> lease = lease(deadtime);
         boolean forgetful = prng.chance(Ratio.percent(20));
@@ -214,10 +216,10 @@ final class HostConfigFiles {
         NodeSettings.Waits before = inForce.set(host.id(), next).waits();
         cluster.trace()
                 .note(
-                        "n" + host.id(),
+                        host,
                         "reloads: patience %d s, %s".formatted(patience.toSeconds(), membership));
         changed(before);
-        host.life().ifPresent(life -> life.offer(new Event.ConfigReloaded(next.config())));
+        host.offer(new Event.ConfigReloaded(next.config()));
     }
 
     private WatchdogConfig.Membership membership() {
@@ -232,24 +234,14 @@ final class HostConfigFiles {
     // Compatible times.
 
     private List<Duration> fitting() {
-        Duration shortest = inForce.getFirst().deadtime();
-        for (int id = 0; id < files.size(); id++) {
-            shortest =
-                    shorter(
-                            shortest,
-                            shorter(inForce.get(id).deadtime(), files.get(id).deadtime()));
-        }
+        Duration shortest = Collections.min(ofAll(NodeSettings::deadtime));
         Duration most = shortest.dividedBy(BEATS_MIN);
         return KEEPALIVES.stream().filter(each -> each.compareTo(most) <= 0).toList();
     }
 
-    private Duration longestKeepalive() {
-        Duration longest = Duration.ZERO;
-        for (int id = 0; id < files.size(); id++) {
-            longest =
-                    longer(longest, longer(inForce.get(id).keepalive(), files.get(id).keepalive()));
-        }
-        return longest;
+    /// One setting of all files and all processes.
+    private List<Duration> ofAll(Function<NodeSettings, Duration> setting) {
+        return Stream.concat(files.stream(), inForce.stream()).map(setting).toList();
     }
 
     private static WatchdogConfig edited(

@@ -57,12 +57,12 @@ final class LeaseChecker {
             addresses += answers(host) ? 1 : 0;
         }
         // Snapshots are from each node's last step; a lease may have ended since.
-        if (leases > 1 && names(this::holdsLease).size() > 1) {
+        if (leases > 1 && hosts(this::holdsLease).size() > 1) {
             throw Violation.safety(
-                    "the lease: " + names(this::holdsLease) + " hold it at once: " + leases());
+                    "the lease: " + hosts(this::holdsLease) + " hold it at once: " + leases());
         }
-        if (addresses > 1 && !cluster.agreedOverlap().permits(holders())) {
-            throw Violation.safety("the address: " + names(this::answers) + " hold it at once");
+        if (addresses > 1 && !cluster.agreedOverlap().permits(hosts(this::answers))) {
+            throw Violation.safety("the address: " + hosts(this::answers) + " hold it at once");
         }
     }
 
@@ -96,12 +96,8 @@ final class LeaseChecker {
                 && cluster.segment().holds(host);
     }
 
-    private List<SimHost> holders() {
-        return cluster.hosts().stream().filter(this::answers).toList();
-    }
-
-    private List<String> names(Predicate<SimHost> which) {
-        return cluster.hosts().stream().filter(which).map(host -> "n" + host.id()).toList();
+    private List<SimHost> hosts(Predicate<SimHost> which) {
+        return cluster.hosts().stream().filter(which).toList();
     }
 
     /// Checks that the elected leader, whose snapshot is `after`, steps down when it hears of a leader with a higher

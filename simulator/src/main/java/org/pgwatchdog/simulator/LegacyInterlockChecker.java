@@ -46,7 +46,7 @@ final class LegacyInterlockChecker {
     void ordered(LegacySimHost host, String change) {
         if (!holders.contains(host.id())) {
             throw Violation.safety(
-                    "n" + host.id() + " runs the commands of " + change + " without the interlock");
+                    host + " runs the commands of " + change + " without the interlock");
         }
     }
 
@@ -87,8 +87,7 @@ final class LegacyInterlockChecker {
     void requireRest() {
         for (LegacySimHost host : cluster.hosts()) {
             if (!host.pool().pending().isEmpty()) {
-                throw Violation.liveness(
-                        "n" + host.id() + " still wants " + host.pool().pending().keySet());
+                throw Violation.liveness(host + " still wants " + host.pool().pending().keySet());
             }
         }
         if (!holders.isEmpty()) {

@@ -176,7 +176,7 @@ public final class LegacySimulation {
             if (effect instanceof LegacyEffect.Shared(Effect.Notice(var code, _, var text))) {
                 codes.add(code);
                 if (code == NoticeCode.STATE_CHANGED) {
-                    trace.note("n" + host.id(), text);
+                    trace.note(host, text);
                 }
             }
         }

@@ -81,7 +81,7 @@ final class LegacyTrouble {
                 cluster.after(howLong, () -> cluster.network().lose(Ratio.NEVER));
             }
             case 8 -> {
-                trace.note("n" + host.id(), "is to hand over");
+                trace.note(host, "is to hand over");
                 host.deliver(new Event.SwitchoverRequested(cluster.nextTicket(), Optional.empty()));
             }
             case BACKEND -> cluster.changeBackend(prng, Ratio.percent(60));
@@ -133,26 +133,26 @@ final class LegacyTrouble {
     }
 
     private void killed(LegacySimHost host, Duration howLong) {
-        trace.note("n" + host.id(), "killed");
+        trace.note(host, "killed");
         host.kill();
         cluster.network().died(host);
         cluster.after(howLong, host::start);
     }
 
     private void stopped(LegacySimHost host, Duration howLong) {
-        trace.note("n" + host.id(), "stopped in order");
+        trace.note(host, "stopped in order");
         host.deliver(new Event.ShutdownRequested("stop"));
         cluster.after(howLong.plus(STOPPING), host::start);
     }
 
     private void frozen(LegacySimHost host, Duration howLong) {
-        trace.note("n" + host.id(), "frozen");
+        trace.note(host, "frozen");
         host.freeze();
         cluster.after(howLong, host::thaw);
     }
 
     private void isolated(LegacySimHost host, Duration howLong) {
-        trace.note("n" + host.id(), "cut off");
+        trace.note(host, "cut off");
         cutFor(howLong, Cuts.between(List.of(host), cluster.hosts()));
     }
 
@@ -161,7 +161,7 @@ final class LegacyTrouble {
             return;
         }
         boolean oneWay = prng.chance(Ratio.percent(40));
-        trace.note("n" + one.id(), (oneWay ? "not heard by n" : "cut from n") + other.id());
+        trace.note(one, (oneWay ? "not heard by n" : "cut from n") + other.id());
         cutFor(
                 howLong,
                 oneWay

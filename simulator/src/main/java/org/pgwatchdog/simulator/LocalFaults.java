@@ -18,9 +18,6 @@ final class LocalFaults {
 
     private static final Duration NOTICED_MAX = Duration.ofMillis(500);
 
-    /// Time limit for the answer to an operator's command.
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(60);
-
     /// How often the operator looks for nodes that are still paused.
     private static final Duration RESUME_ROUND = Duration.ofSeconds(2);
 
@@ -38,7 +35,7 @@ final class LocalFaults {
 
     void pullCable(SimHost host) {
         if (cablesOut.add(host.id())) {
-            cluster.trace().note("n" + host.id(), "cable out");
+            cluster.trace().note(host, "cable out");
             cluster.network().cuts.cut(Cuts.between(List.of(host), cluster.hosts()));
             reportNetwork(host);
         }
@@ -46,7 +43,7 @@ final class LocalFaults {
 
     void plugCable(SimHost host) {
         if (cablesOut.remove(host.id())) {
-            cluster.trace().note("n" + host.id(), "cable back");
+            cluster.trace().note(host, "cable back");
             List<SimHost> plugged =
                     cluster.hosts().stream()
                             .filter(other -> !cablesOut.contains(other.id()))
@@ -59,7 +56,7 @@ final class LocalFaults {
     /// Removes the address without the daemon.
     void removeAddress(SimHost host) {
         if (cluster.segment().holds(host)) {
-            cluster.trace().note("n" + host.id(), "the address vanishes");
+            cluster.trace().note(host, "the address vanishes");
             cluster.segment().drop(host);
             reportNetwork(host);
         }
@@ -67,7 +64,7 @@ final class LocalFaults {
 
     void killPool(SimHost host) {
         if (poolsDown.add(host.id())) {
-            cluster.trace().note("n" + host.id(), "pgpool dies");
+            cluster.trace().note(host, "pgpool dies");
             reportPool(host);
         }
     }
@@ -83,21 +80,21 @@ final class LocalFaults {
 
     void startPool(SimHost host) {
         if (poolsDown.remove(host.id())) {
-            cluster.trace().note("n" + host.id(), "pgpool is back");
+            cluster.trace().note(host, "pgpool is back");
             reportPool(host);
         }
     }
 
     void loseOutside(SimHost host) {
         if (cutOff.add(host.id())) {
-            cluster.trace().note("n" + host.id(), "nothing outside answers");
+            cluster.trace().note(host, "nothing outside answers");
             reportOutside(host);
         }
     }
 
     void regainOutside(SimHost host) {
         if (cutOff.remove(host.id())) {
-            cluster.trace().note("n" + host.id(), "the outside answers again");
+            cluster.trace().note(host, "the outside answers again");
             reportOutside(host);
         }
     }
@@ -136,14 +133,13 @@ final class LocalFaults {
         long client = ++lastClient;
         cluster.trace()
                 .note(
-                        "n" + leader.id(),
+                        leader,
                         "asked to hand over to "
                                 + to.map(host -> "n" + host.id()).orElse("anyone"));
         life.askOperator(
                 client,
                 new Event.SwitchoverRequested(
                         client, to.map(host -> life.config().nodes().get(host.id()).id())));
-        cluster.timeline().after(ANSWER_MAX, () -> requireAnswer(life, client));
     }
 
     /// Reports a node as dead before its deadtime is over, like a life check that is too fast.
@@ -164,31 +160,18 @@ final class LocalFaults {
             return;
         }
         long client = ++lastClient;
-        cluster.trace().note("n" + host.id(), pause ? "asked to pause" : "asked to resume");
+        cluster.trace().note(host, pause ? "asked to pause" : "asked to resume");
         life.askOperator(client, new Event.PauseRequested(client, pause));
-        cluster.timeline().after(ANSWER_MAX, () -> requireAnswer(life, client));
     }
 
     /// Resumes all paused nodes, and repeats that until the end of the run.
     void resumeAll() {
         for (SimHost host : cluster.hosts()) {
-            boolean paused = host.life().map(life -> life.snapshot().paused()).orElse(false);
-            if (paused) {
+            if (host.isPaused()) {
                 pause(host, false);
             }
         }
         cluster.timeline().after(RESUME_ROUND, this::resumeAll);
-    }
-
-    private void requireAnswer(NodeLife life, long client) {
-        if (life.isCurrent() && !life.host().frozen() && life.owesAnswer(client)) {
-            throw Violation.liveness(
-                    "n"
-                            + life.host().id()
-                            + " has not answered an operator for "
-                            + ANSWER_MAX.toSeconds()
-                            + " s");
-        }
     }
 
     private void reportNetwork(SimHost host) {
@@ -219,8 +202,6 @@ final class LocalFaults {
     /// change.
     private void later(SimHost host, Supplier<Event> report) {
         cluster.timeline()
-                .after(
-                        prng.between(NOTICED_MIN, NOTICED_MAX),
-                        () -> host.life().ifPresent(life -> life.offer(report.get())));
+                .after(prng.between(NOTICED_MIN, NOTICED_MAX), () -> host.offer(report.get()));
     }
 }

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.simulator.Cuts.Link;
 
 /// Causes the faults of a profile and repairs everything at the end. Each seed uses a random subset of the faults
@@ -107,8 +106,8 @@ final class Nemesis {
 
     private void make(Fault fault) {
         switch (fault) {
-            case CUT_MINORITY -> cut(some(prng.below((cluster.plan().nodes() + 1) / 2)));
-            case CUT_LEADER -> cutLeader();
+            case CUT_MINORITY -> cut(minority());
+            case CUT_LEADER -> leader().ifPresent(this::cutLeader);
             case CUT_TO_PIECES -> cut(some((cluster.plan().nodes() + 1) / 2));
             case CUT_PAIR -> cutPair(true);
             case CUT_ONE_WAY -> cutOneWay();
@@ -132,7 +131,7 @@ final class Nemesis {
             case RESTART_LEADER -> leader().ifPresent(this::restart);
             case DISTURB_DATAGRAMS -> disturbDatagrams();
             case SPOIL_ADDRESS -> spoilAddress();
-            case CUT_LEADER_HASTILY -> cutLeaderHastily();
+            case CUT_LEADER_HASTILY -> leader().ifPresent(this::cutLeaderHastily);
             case PAUSE_CLUSTER -> pauseCluster();
             case LOSE_VOTES -> loseVotes(any());
             case BOUNCE -> bounce(any(), false);
@@ -172,12 +171,7 @@ final class Nemesis {
         switch (fault) {
             case KILL_DATABASE -> reviveLater(databases.killAny());
             case LOSE_WAY_TO_PRIMARY ->
-                    later(
-                            databases.loseWay(
-                                    leader().filter(_ -> prng.chance(Ratio.percent(50)))
-                                            .map(List::of)
-                                            .orElseGet(() -> List.of(any())),
-                                    cluster.databases().primary()));
+                    later(databases.loseWay(List.of(leaderOrAny()), cluster.databases().primary()));
             case LOSE_WAYS_TO_PRIMARY ->
                     later(
                             databases.loseWay(
@@ -187,10 +181,9 @@ final class Nemesis {
             default -> {
                 reviveLater(databases.killPrimary());
                 if (fault == Fault.KILL_PRIMARY_AND_LEADER) {
-                    cluster.timeline()
-                            .after(
-                                    prng.between(Duration.ZERO, CRASH_LAG_MAX),
-                                    () -> leader().filter(_ -> !over).ifPresent(this::kill));
+                    unlessOver(
+                            prng.between(Duration.ZERO, CRASH_LAG_MAX),
+                            () -> leader().ifPresent(this::kill));
                 }
             }
         }
@@ -205,13 +198,11 @@ final class Nemesis {
     }
 
     private Optional<SimHost> leader() {
-        return cluster.hosts().stream()
-                .filter(host ->
-                        host.life()
-                                .map(life -> life.snapshot().localNode().state())
-                                .filter(WatchdogState.LEADER::equals)
-                                .isPresent())
-                .findFirst();
+        return cluster.hosts().stream().filter(SimHost::leads).findFirst();
+    }
+
+    private SimHost leaderOrAny() {
+        return leader().filter(_ -> prng.chance(Ratio.percent(50))).orElseGet(this::any);
     }
 
     private List<SimHost> some(int count) {
@@ -222,25 +213,25 @@ final class Nemesis {
         return rest;
     }
 
-    private void cutLeader() {
-        leader().ifPresent(leader -> {
-            List<SimHost> side = some(prng.below((cluster.plan().nodes() + 1) / 2));
-            if (!side.contains(leader)) {
-                side.add(leader);
-            }
-            cut(side);
-        });
+    private List<SimHost> minority() {
+        return some(prng.below((cluster.plan().nodes() + 1) / 2));
     }
 
-    private void cutLeaderHastily() {
-        leader().ifPresent(leader -> {
-            cut(List.of(leader));
-            for (SimHost other : cluster.hosts()) {
-                if (other != leader) {
-                    cluster.localFaults().declareDead(other, leader);
-                }
+    private void cutLeader(SimHost leader) {
+        List<SimHost> side = minority();
+        if (!side.contains(leader)) {
+            side.add(leader);
+        }
+        cut(side);
+    }
+
+    private void cutLeaderHastily(SimHost leader) {
+        cut(List.of(leader));
+        for (SimHost other : cluster.hosts()) {
+            if (other != leader) {
+                cluster.localFaults().declareDead(other, leader);
             }
-        });
+        }
     }
 
     private void cut(List<SimHost> side) {
@@ -262,7 +253,7 @@ final class Nemesis {
     }
 
     private void cutOneWay() {
-        SimHost victim = leader().filter(_ -> prng.chance(Ratio.percent(50))).orElseGet(this::any);
+        SimHost victim = leaderOrAny();
         boolean mute = prng.chance(Ratio.percent(50));
         List<Link> links = new ArrayList<>();
         for (SimHost other : cluster.hosts()) {
@@ -303,15 +294,8 @@ final class Nemesis {
 
     private void stop(SimHost host) {
         cluster.stop(host);
-        Duration whenStopped = length();
-        cluster.timeline().after(SimCluster.STOP_MAX.plus(whenStopped), () -> repair(host));
-        later(() -> repair(host));
-    }
-
-    private void repair(SimHost host) {
-        if (!over) {
-            cluster.start(host);
-        }
+        unlessOver(SimCluster.STOP_MAX.plus(length()), () -> cluster.start(host));
+        later(() -> cluster.start(host));
     }
 
     private void freeze(SimHost host) {
@@ -321,14 +305,14 @@ final class Nemesis {
 
     private void disturbHandOver() {
         make(prng.chance(Ratio.percent(70)) ? Fault.SWITCH_OVER : Fault.STOP_LEADER);
-        cluster.timeline()
-                .after(
-                        prng.between(Duration.ZERO, HAND_OVER_MAX),
-                        () -> {
-                            if (!over) {
-                                make(prng.pick(FaultKinds.DURING_HAND_OVER));
-                            }
-                        });
+        disturbWithin(HAND_OVER_MAX);
+    }
+
+    /// Has another fault hit one of the nodes while leadership moves.
+    private void disturbWithin(Duration most) {
+        unlessOver(
+                prng.between(Duration.ZERO, most),
+                () -> make(prng.pick(FaultKinds.DURING_HAND_OVER)));
     }
 
     private void restart(SimHost host) {
@@ -338,16 +322,9 @@ final class Nemesis {
                         ? prng.between(Duration.ZERO, Duration.ofSeconds(1))
                         : prng.between(Duration.ofSeconds(1), Duration.ofSeconds(12));
         cluster.restart(host, away);
-        later(() -> repair(host));
+        later(() -> cluster.start(host));
         if (disturbed) {
-            cluster.timeline()
-                    .after(
-                            prng.between(Duration.ZERO, RESTART_MAX),
-                            () -> {
-                                if (!over) {
-                                    make(prng.pick(FaultKinds.DURING_HAND_OVER));
-                                }
-                            });
+            disturbWithin(RESTART_MAX);
         }
     }
 
@@ -359,8 +336,7 @@ final class Nemesis {
     /// Whether votes may be deleted now. Not during a pause: promises then last for minutes, but a voter that has lost
     /// its votes refuses to vote only for the length of a lease (docs/safety.md).
     private boolean mayForget() {
-        return cluster.hosts().stream()
-                .noneMatch(host -> host.life().map(life -> life.snapshot().paused()).orElse(false));
+        return cluster.hosts().stream().noneMatch(SimHost::isPaused);
     }
 
     private void loseVotes(SimHost host) {
@@ -428,13 +404,18 @@ final class Nemesis {
         later(() -> cluster.vipConduct(VipConduct.PROMPT));
     }
 
+    /// Repairs a fault after a while.
     private void later(Runnable repair) {
+        unlessOver(length(), repair);
+    }
+
+    private void unlessOver(Duration delay, Runnable action) {
         cluster.timeline()
                 .after(
-                        length(),
+                        delay,
                         () -> {
                             if (!over) {
-                                repair.run();
+                                action.run();
                             }
                         });
     }

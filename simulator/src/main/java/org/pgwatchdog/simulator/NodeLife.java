@@ -17,7 +17,6 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.VoterMemory;
 import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.core.model.WatchdogState;
-import org.pgwatchdog.wire.peer.PeerMessageCodec;
 
 /// One process of a node, from its start to its end: the core, its drivers, and the loop that passes events to the core
 /// and effects to the drivers.
@@ -28,6 +27,9 @@ final class NodeLife {
     /// Maximum number of events that wait for one node. The daemon's loop has a bounded queue, too. The burst after a
     /// long pause must fit.
     private static final int INBOX_EVENTS_MAX = 4096;
+
+    /// Time limit for the answer to an operator's command.
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(60);
 
     private final SimCluster cluster;
     private final SimHost host;
@@ -66,32 +68,14 @@ final class NodeLife {
         int firstCommandId = 0x40000000 + prng.below(0x3fffffff);
         this.ratePpm = cluster.plan().ratesPpm().get(host.id());
         this.core = core(cluster, host, config, firstCommandId);
-        this.mesh =
-                new SimMesh(
-                        host,
-                        config,
-                        cluster.hosts(),
-                        cluster.network(),
-                        new SimMesh.Services(
-                                new PeerMessageCodec(cluster.plan().authentication()),
-                                new SimHybridClock(host, cluster.wallClocks()),
-                                this::offer,
-                                cluster.trace(),
-                                firstCommandId));
-        this.routes = new RouteKeeper(this, cluster, prng);
-        this.escalation =
-                new SimEscalation(
-                        host,
-                        cluster.segment(),
-                        cluster.timeline(),
-                        prng,
-                        new SimEscalation.Services(
-                                cluster::vipConduct, routes, cluster.leftAddresses(), this::offer));
-        this.heartbeats = new SimHeartbeats(this, cluster, cluster.heartbeatCodec());
-        this.checker = new StepChecker(host.id(), config.nodes().size());
+        this.mesh = new SimMesh(this, cluster, firstCommandId);
+        this.routes = new RouteKeeper(this, cluster);
+        this.escalation = new SimEscalation(this, cluster);
+        this.heartbeats = new SimHeartbeats(this, cluster);
+        this.checker = new StepChecker(host, config.nodes().size());
         this.bridge =
                 cluster.plan().databases()
-                        ? Optional.of(new SimBridge(this, cluster, prng))
+                        ? Optional.of(new SimBridge(this, cluster))
                         : Optional.empty();
         this.snapshot = core.snapshot(now());
         this.wakeAt = Long.MAX_VALUE;
@@ -235,27 +219,24 @@ final class NodeLife {
     void askOperator(long client, Event command) {
         owedAnswers.add(client);
         offer(command);
+        cluster.timeline().after(ANSWER_MAX, () -> requireAnswer(client));
     }
 
-    boolean owesAnswer(long client) {
-        return owedAnswers.contains(client);
+    private void requireAnswer(long client) {
+        if (!over && !host.frozen() && owedAnswers.contains(client)) {
+            throw Violation.liveness(
+                    host + " has not answered an operator for " + ANSWER_MAX.toSeconds() + " s");
+        }
     }
 
     private void answerOperator(long client) {
         if (!owedAnswers.remove(client)) {
-            throw Violation.safety("n" + host.id() + " answers operator " + client + " unasked");
+            throw Violation.safety(host + " answers operator " + client + " unasked");
         }
     }
 
-    void stop() {
+    void askedToStop() {
         stopping = true;
-        offer(new Event.ShutdownRequested("simulated"));
-    }
-
-    /// Asks the process to end for a restart.
-    void restart() {
-        stopping = true;
-        offer(new Event.RestartRequested("simulated"));
     }
 
     /// Leaves the address on the host for the next process.
@@ -289,7 +270,7 @@ final class NodeLife {
         }
         inbox.add(event);
         if (inbox.size() > INBOX_EVENTS_MAX) {
-            throw Violation.safety("n" + host.id() + ": " + inbox.size() + " events are waiting");
+            throw Violation.safety(host + ": " + inbox.size() + " events are waiting");
         }
         if (!turnIsComing) {
             turnIsComing = true;
@@ -339,7 +320,7 @@ final class NodeLife {
             effects = core.step(now, event);
             after = core.snapshot(now);
         } catch (RuntimeException | AssertionError fault) {
-            throw CrashReport.of("n" + host.id() + " threw on " + event, fault);
+            throw Violation.crash(host + " threw on " + event, fault);
         }
         ClusterSnapshot before = snapshot;
         snapshot = after;

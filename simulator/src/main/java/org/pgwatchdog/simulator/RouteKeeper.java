@@ -38,11 +38,11 @@ final class RouteKeeper {
     private boolean repairing;
     private long settledAt;
 
-    RouteKeeper(NodeLife life, SimCluster cluster, Prng prng) {
+    RouteKeeper(NodeLife life, SimCluster cluster) {
         this.life = life;
         this.cluster = cluster;
         this.routes = cluster.routes();
-        this.prng = prng;
+        this.prng = life.prng();
         this.judge = routes.newJudge();
         this.changedAgain = new ArrayList<>(Collections.nCopies(routes.tables(), 0));
     }

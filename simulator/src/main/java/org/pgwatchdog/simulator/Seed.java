@@ -5,8 +5,8 @@ package org.pgwatchdog.simulator;
 /// Each part of the simulation derives its own generator by a label, so that an additional draw in one part does not
 /// change the others.
 record Seed(long value) {
-    private static final long FNV_OFFSET = 0xcbf29ce484222325L;
-    private static final long FNV_PRIME = 0x100000001b3L;
+    static final long FNV_OFFSET = 0xcbf29ce484222325L;
+    static final long FNV_PRIME = 0x100000001b3L;
 
     /// The generator for the part named `label`.
     Prng derive(String label) {

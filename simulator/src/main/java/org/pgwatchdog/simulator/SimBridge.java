@@ -40,12 +40,12 @@ final class SimBridge {
     private PoolRole role = PoolRole.ALONE;
     private long lastTicket;
 
-    SimBridge(NodeLife life, SimCluster cluster, Prng prng) {
+    SimBridge(NodeLife life, SimCluster cluster) {
         this.life = life;
         this.cluster = cluster;
         this.pool = cluster.pool(life.host());
-        this.commands = new FailoverCommands(life, cluster, prng);
-        this.prng = prng;
+        this.commands = new FailoverCommands(life, cluster);
+        this.prng = life.prng();
     }
 
     void begin() {
@@ -141,7 +141,7 @@ final class SimBridge {
     void answered(long ticket, FailoverResult result) {
         FailoverRequest request = asked.remove(ticket);
         if (request == null) {
-            throw Violation.safety("n" + life.host().id() + " answers wish " + ticket + " unasked");
+            throw Violation.safety(life.host() + " answers wish " + ticket + " unasked");
         }
         boolean alone =
                 result == FailoverResult.NO_QUORUM || result == FailoverResult.CONSENSUS_MAY_FAIL;
@@ -153,7 +153,7 @@ final class SimBridge {
 
     void roleChanged(PoolRole now, Optional<BackendStatuses> known) {
         if (now == role || (now != PoolRole.ALONE && role != PoolRole.ALONE)) {
-            throw Violation.safety("n" + life.host().id() + " goes from " + role + " to " + now);
+            throw Violation.safety(life.host() + " goes from " + role + " to " + now);
         }
         role = now;
         cluster.databaseChecker().witnesses().leads(life, now == PoolRole.LEADER);
@@ -169,7 +169,7 @@ final class SimBridge {
 
     void sync(BackendStatuses statuses) {
         if (role == PoolRole.ALONE) {
-            throw Violation.safety("n" + life.host().id() + " copies a book as " + role);
+            throw Violation.safety(life.host() + " copies a book as " + role);
         }
         pool.take(statuses);
         cluster.databaseChecker().witnesses().copied(life, statuses);
@@ -178,7 +178,7 @@ final class SimBridge {
 
     void run(FailoverOperation operation, Optional<Duration> resume) {
         if (role != PoolRole.LEADER) {
-            throw Violation.safety("n" + life.host().id() + " begins " + operation + " as " + role);
+            throw Violation.safety(life.host() + " begins " + operation + " as " + role);
         }
         cluster.databaseChecker().decided(life, operation, resume.isPresent());
         commands.run(operation, resume);

@@ -148,6 +148,11 @@ final class SimCluster {
         return hosts.get(id);
     }
 
+    /// The number of other running processes that the process of this host can reach.
+    long peersOf(SimHost host) {
+        return hosts.stream().filter(other -> other != host && network.joined(host, other)).count();
+    }
+
     SimNetwork network() {
         return network;
     }
@@ -220,7 +225,7 @@ final class SimCluster {
 
     void loseVotes(SimHost host) {
         votesWereLost = true;
-        trace.note("n" + host.id(), "its votes are lost");
+        trace.note(host, "its votes are lost");
         votes(host).forget();
         leftAddresses.forget(host);
     }
@@ -270,47 +275,47 @@ final class SimCluster {
         timeline.after(
                 prng.between(BOOT_MIN, BOOT_MAX),
                 () -> {
-                    if (host.lifeNumber() != number || !booting[id]) {
-                        return;
+                    if (host.lifeNumber() == number && booting[id]) {
+                        booting[id] = false;
+                        boot(host, prng);
                     }
-                    booting[id] = false;
-                    Duration vipStays = leftAddresses.find(host);
-                    if (vipStays.isZero()) {
-                        drop(host);
-                    }
-                    NodeLife life = new NodeLife(this, host, configFiles.read(host), prng);
-                    host.started(life);
-                    trace.note("n" + id, "started, life " + number);
-                    life.begin(vipStays);
-                    life.offer(new Event.AddressMayOverlap(mayOverlap(host)));
-                    primaries.started(life);
-                    if (guardsDieToo) {
-                        life.offer(new Event.AddressMayLinger(true));
-                    }
-                    localFaults.reportAll(host);
                 });
+    }
+
+    private void boot(SimHost host, Prng prng) {
+        Duration vipStays = leftAddresses.find(host);
+        if (vipStays.isZero()) {
+            drop(host);
+        }
+        NodeLife life = new NodeLife(this, host, configFiles.read(host), prng);
+        host.started(life);
+        trace.note(host, "started, life " + host.lifeNumber());
+        life.begin(vipStays);
+        life.offer(new Event.AddressMayOverlap(mayOverlap(host)));
+        primaries.started(life);
+        if (guardsDieToo) {
+            life.offer(new Event.AddressMayLinger(true));
+        }
+        localFaults.reportAll(host);
     }
 
     /// Kills the process. The kernel closes its connections; the address stays until the guard or the kernel drops it.
     void kill(SimHost host) {
         booting[host.id()] = false;
-        host.life()
-                .ifPresent(life -> {
-                    trace.note("n" + host.id(), "killed" + mark(host));
-                    life.end();
-                    host.ended();
-                    network.processEnded(host);
-                    if (leftAddresses.isUnguarded(host)) {
-                        leftAddresses.abandon(host);
-                    } else if (guardsDieToo) {
-                        segment.linger(
-                                host,
-                                guardPrng.nanosBetween(
-                                        Duration.ZERO, WatchdogConfig.Lease.KERNEL_LATE));
-                    } else if (plan.leased() && !plan.isNative(host.id())) {
-                        guard(host);
-                    }
-                });
+        if (host.life().isEmpty()) {
+            return;
+        }
+        trace.note(host, "killed" + mark(host));
+        host.ended();
+        network.processEnded(host);
+        if (leftAddresses.isUnguarded(host)) {
+            leftAddresses.abandon(host);
+        } else if (guardsDieToo) {
+            segment.linger(
+                    host, guardPrng.nanosBetween(Duration.ZERO, WatchdogConfig.Lease.KERNEL_LATE));
+        } else if (plan.leased() && !plan.isNative(host.id())) {
+            guard(host);
+        }
     }
 
     /// From now on, whatever kills a process also kills the guard of its address, which then stays until the kernel
@@ -337,9 +342,9 @@ final class SimCluster {
         if (!host.powered()) {
             return;
         }
-        trace.note("n" + host.id(), "power lost" + mark(host));
+        trace.note(host, "power lost" + mark(host));
         booting[host.id()] = false;
-        host.life().ifPresent(NodeLife::end);
+
         host.ended();
         network.powerLost(host);
         primaries.powerLost(host);
@@ -348,7 +353,7 @@ final class SimCluster {
 
     void plugIn(SimHost host) {
         if (!host.powered()) {
-            trace.note("n" + host.id(), "power back");
+            trace.note(host, "power back");
             network.powerBack(host);
             primaries.powerBack(host);
         }
@@ -356,39 +361,45 @@ final class SimCluster {
 
     void freeze(SimHost host) {
         if (host.running()) {
-            trace.note("n" + host.id(), "frozen" + mark(host));
+            trace.note(host, "frozen" + mark(host));
             host.freeze();
         }
     }
 
     void thaw(SimHost host) {
         if (host.frozen()) {
-            trace.note("n" + host.id(), "thawed" + mark(host));
+            trace.note(host, "thawed" + mark(host));
             host.thaw(timeline.now());
         }
     }
 
-    /// Asks the process to stop, and checks that it does in time.
+    /// Asks the process to stop.
     void stop(SimHost host) {
-        NodeLife life = host.life().orElse(null);
-        if (life == null || host.frozen() || life.isStopping()) {
-            return;
+        if (askToEnd(host, "stop")) {
+            host.offer(new Event.ShutdownRequested("simulated"));
         }
-        trace.note("n" + host.id(), "asked to stop" + mark(host));
-        timeline.after(STOP_MAX, () -> requireStopped(host, life, STOP_MAX));
-        life.stop();
     }
 
     /// Asks the process to end for a restart, and starts the next one after that time.
     void restart(SimHost host, Duration away) {
+        if (askToEnd(host, "restart")) {
+            aways[host.id()] = away;
+            host.offer(new Event.RestartRequested("simulated"));
+        }
+    }
+
+    /// Checks that the process ends in time.
+    ///
+    /// @return false if it cannot be asked now
+    private boolean askToEnd(SimHost host, String what) {
         NodeLife life = host.life().orElse(null);
         if (life == null || host.frozen() || life.isStopping()) {
-            return;
+            return false;
         }
-        trace.note("n" + host.id(), "asked to restart" + mark(host));
-        timeline.after(STOP_MAX, () -> requireStopped(host, life, STOP_MAX));
-        aways[host.id()] = away;
-        life.restart();
+        trace.note(host, "asked to " + what + mark(host));
+        timeline.after(STOP_MAX, () -> requireStopped(life));
+        life.askedToStop();
+        return true;
     }
 
     /// Removes the address from a host.
@@ -397,37 +408,33 @@ final class SimCluster {
         leftAddresses.taken(host);
     }
 
-    private void requireStopped(SimHost host, NodeLife life, Duration limit) {
+    private void requireStopped(NodeLife life) {
         if (!life.isCurrent()) {
             return;
         }
-        boolean justThawed = timeline.now() - host.thawedAt() < limit.toNanos();
+        SimHost host = life.host();
+        boolean justThawed = timeline.now() - host.thawedAt() < STOP_MAX.toNanos();
         if (host.frozen() || justThawed) {
-            timeline.after(limit, () -> requireStopped(host, life, limit));
+            timeline.after(STOP_MAX, () -> requireStopped(life));
             return;
         }
         throw Violation.liveness(
-                "n"
-                        + host.id()
-                        + " was asked to stop and has not within "
-                        + limit.toSeconds()
-                        + " s");
+                host + " was asked to stop and has not within " + STOP_MAX.toSeconds() + " s");
     }
 
     /// Handles the end of a process that the core has ordered after an orderly stop.
     void halted(NodeLife life, String reason) {
         SimHost host = life.host();
         if (!life.isStopping()) {
-            throw Violation.safety("n" + host.id() + " halts though nobody asked: " + reason);
+            throw Violation.safety(host + " halts though nobody asked: " + reason);
         }
         boolean left = leftAddresses.isUnguarded(host);
         if (segment.holds(host) && !left && !life.escalation().releasing()) {
-            throw Violation.safety("n" + host.id() + " halts and still holds the address");
+            throw Violation.safety(host + " halts and still holds the address");
         }
-        trace.note("n" + host.id(), "ended" + mark(host));
+        trace.note(host, "ended" + mark(host));
         primaries.stopped(host);
         life.mesh().closeAll();
-        life.end();
         host.ended();
         network.processEnded(host);
         if (left) {

@@ -54,25 +54,23 @@ final class SimEndpoint {
     }
 
     void write(byte[] bytes) {
-        if (!open) {
-            throw new IllegalStateException("write on a closed connection");
-        }
-        network.write(outgoing(), bytes);
+        network.write(writable(), bytes);
     }
 
     void write(SimPacket packet) {
+        network.write(writable(), packet);
+    }
+
+    private SimStream writable() {
         if (!open) {
             throw new IllegalStateException("write on a closed connection");
         }
-        network.write(outgoing(), packet);
+        return outgoing();
     }
 
     /// Closes the connection after all written data has been sent.
     void close() {
-        if (open) {
-            open = false;
-            network.finish(outgoing(), Segment.Kind.END);
-        }
+        kill(Segment.Kind.END);
     }
 
     /// Handles the death of the process: the kernel closes the connection, or resets it if data was left unread.

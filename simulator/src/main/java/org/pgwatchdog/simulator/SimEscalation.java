@@ -2,8 +2,6 @@ package org.pgwatchdog.simulator;
 
 import java.time.Duration;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.event.Event;
 
@@ -28,38 +26,24 @@ final class SimEscalation {
     private final SimSegment<SimHost> segment;
     private final Timeline timeline;
     private final Prng prng;
-    private final Supplier<VipConduct> conduct;
     private final RouteKeeper routes;
-    private final LeftAddresses left;
-    private final Consumer<Event> sink;
+    private final NodeLife life;
+    private final SimCluster cluster;
     private @Nullable Order current;
     private @Nullable Order next;
     private boolean releaseFailed;
     private long repairs;
     private long expiry = Long.MAX_VALUE;
 
-    SimEscalation(
-            SimHost host,
-            SimSegment<SimHost> segment,
-            Timeline timeline,
-            Prng prng,
-            Services services) {
-        this.host = host;
-        this.segment = segment;
-        this.timeline = timeline;
-        this.prng = prng;
-        this.conduct = services.conduct();
-        this.routes = services.routes();
-        this.left = services.left();
-        this.sink = services.sink();
+    SimEscalation(NodeLife life, SimCluster cluster) {
+        this.life = life;
+        this.cluster = cluster;
+        this.host = life.host();
+        this.segment = cluster.segment();
+        this.timeline = cluster.timeline();
+        this.prng = life.prng();
+        this.routes = life.routes();
     }
-
-    /// What the class needs from its process and from the simulation.
-    record Services(
-            Supplier<VipConduct> conduct,
-            RouteKeeper routes,
-            LeftAddresses left,
-            Consumer<Event> sink) {}
 
     void raise(long ticket) {
         submit(
@@ -109,9 +93,7 @@ final class SimEscalation {
     void prepare(long ticket) {
         timeline.after(
                 prng.between(Duration.ofMillis(1), PREPARE_MAX),
-                () ->
-                        host.receive(() ->
-                                sink.accept(new Event.VipPrepared(ticket, true, "simulated"))));
+                () -> tell(new Event.VipPrepared(ticket, true, "simulated")));
     }
 
     /// Handles the death of the process; its commands die with it.
@@ -171,7 +153,7 @@ final class SimEscalation {
         } else if (expiry != Long.MAX_VALUE) {
             segment.renew(host, Math.min(expiry, timeline.now() + KERNEL_DROP.toNanos()));
         }
-        VipConduct how = conduct.get();
+        VipConduct how = cluster.vipConduct();
         if (prng.chance(how.hangs())) {
             timeline.after(COMMAND_TIMEOUT, () -> end(order, false, "timed out"));
             return;
@@ -206,14 +188,14 @@ final class SimEscalation {
             segment.drop(host);
         }
         if (succeeded) {
-            left.taken(host);
+            cluster.leftAddresses().taken(host);
         }
         beginNext();
         order.ended().accept(succeeded, detail);
     }
 
     private void tell(Event event) {
-        host.receive(() -> sink.accept(event));
+        host.receive(() -> life.offer(event));
     }
 
     /// @param ended receives the success and the details

@@ -37,10 +37,10 @@ final class SimHeartbeats {
     private final HearingChecker checker;
     private boolean begun;
 
-    SimHeartbeats(NodeLife life, SimCluster cluster, HeartbeatCodec codec) {
+    SimHeartbeats(NodeLife life, SimCluster cluster) {
         this.life = life;
         this.cluster = cluster;
-        this.codec = codec;
+        this.codec = cluster.heartbeatCodec();
         this.remotes = life.config().remotes();
         this.detector =
                 new HeartbeatDetector(

@@ -1,5 +1,9 @@
 package org.pgwatchdog.simulator;
 
+import java.util.Optional;
+import org.pgwatchdog.core.event.Event;
+import org.pgwatchdog.core.model.WatchdogState;
+
 /// A host for Pgpool-II 3.5 and later. It may lose power, and its kernel keeps only some datagrams for a frozen process.
 final class SimHost extends Host<NodeLife> {
     /// Maximum number of datagrams that the kernel keeps for a process that does not read (about 208 KiB of buffer).
@@ -37,9 +41,34 @@ final class SimHost extends Host<NodeLife> {
         return powered && life().isPresent();
     }
 
+    /// The state of the process after its last step; empty without one.
+    Optional<WatchdogState> state() {
+        return life().map(life -> life.snapshot().localNode().state());
+    }
+
+    boolean leads() {
+        return state().equals(Optional.of(WatchdogState.LEADER));
+    }
+
+    /// Whether the process takes the cluster for paused.
+    boolean isPaused() {
+        return life().filter(life -> life.snapshot().paused()).isPresent();
+    }
+
+    /// Queues an event for the process, if there is one.
+    void offer(Event event) {
+        life().ifPresent(life -> life.offer(event));
+    }
+
     /// The end of the last freeze, in virtual time.
     long thawedAt() {
         return thawedAt;
+    }
+
+    @Override
+    void ended() {
+        life().ifPresent(NodeLife::end);
+        super.ended();
     }
 
     @Override

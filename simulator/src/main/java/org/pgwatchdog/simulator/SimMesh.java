@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.PeerAdmission;
 import org.pgwatchdog.core.PeerNews;
@@ -15,7 +14,6 @@ import org.pgwatchdog.core.message.PeerAside;
 import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.message.PeerMessageType;
 import org.pgwatchdog.core.model.NodeId;
-import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.wire.peer.PeerMessageCodec;
 import org.pgwatchdog.wire.peer.PeerPacket;
 import org.pgwatchdog.wire.peer.PeerPacketDecoder;
@@ -23,15 +21,12 @@ import org.pgwatchdog.wire.peer.PeerPacketDecoder;
 /// The connections of one process, with the rules of the daemon's mesh: two per peer. The outbound one carries nothing
 /// before this node's ADD NODE, and an inbound one belongs to the peer that its ADD NODE names.
 final class SimMesh {
-    private final SimHost host;
-    private final SimNetwork network;
-    private final WatchdogConfig config;
-    private final List<SimHost> hosts;
+    private final NodeLife life;
+    private final SimCluster cluster;
     private final PeerMessageCodec codec;
     private final MessageCache messageCache;
     private final SimHybridClock clock;
-    private final Consumer<Event> sink;
-    private final Trace trace;
+
     private final TreeMap<NodeId, ConnectAttempt> attempts = new TreeMap<>();
     private final TreeMap<NodeId, Link> outbound = new TreeMap<>();
     private final TreeMap<NodeId, Link> inbound = new TreeMap<>();
@@ -39,56 +34,39 @@ final class SimMesh {
     private final TreeMap<NodeId, PeerNews> news = new TreeMap<>();
     private final PeerNews.Places places;
 
-    SimMesh(
-            SimHost host,
-            WatchdogConfig config,
-            List<SimHost> hosts,
-            SimNetwork network,
-            Services services) {
-        this.host = host;
-        this.config = config;
-        this.hosts = hosts;
-        this.network = network;
-        this.codec = services.codec();
-        this.messageCache = new MessageCache(codec);
-        this.clock = services.clock();
-        this.sink = services.sink();
-        this.trace = services.trace();
-        this.places = new PeerNews.Places(services.process());
-    }
-
-    /// What the mesh needs from its process.
-    ///
     /// @param process the number of the process in its packets
-    record Services(
-            PeerMessageCodec codec,
-            SimHybridClock clock,
-            Consumer<Event> sink,
-            Trace trace,
-            long process) {}
+    SimMesh(NodeLife life, SimCluster cluster, long process) {
+        this.life = life;
+        this.cluster = cluster;
+        this.codec = new PeerMessageCodec(cluster.plan().authentication());
+        this.messageCache = new MessageCache(codec);
+        this.clock = new SimHybridClock(life.host(), cluster.wallClocks());
+        this.places = new PeerNews.Places(process);
+    }
 
     void connect(NodeId to) {
         if (outbound.containsKey(to) || attempts.containsKey(to)) {
             return;
         }
         ConnectAttempt attempt =
-                network.connect(
-                        host,
-                        hosts.get(to.value()),
-                        new ConnectAttempt.Caller() {
-                            @Override
-                            public void opened(SimEndpoint endpoint) {
-                                attempts.remove(to);
-                                outbound.put(to, new Link(endpoint, LinkSide.OUTBOUND, to));
-                                sink.accept(new Event.LinkOpened(to));
-                            }
+                cluster.network()
+                        .connect(
+                                life.host(),
+                                cluster.host(to.value()),
+                                new ConnectAttempt.Caller() {
+                                    @Override
+                                    public void opened(SimEndpoint endpoint) {
+                                        attempts.remove(to);
+                                        outbound.put(to, new Link(endpoint, LinkSide.OUTBOUND, to));
+                                        life.offer(new Event.LinkOpened(to));
+                                    }
 
-                            @Override
-                            public void failed(boolean refused, String reason) {
-                                attempts.remove(to);
-                                sink.accept(new Event.ConnectFailed(to, refused, reason));
-                            }
-                        });
+                                    @Override
+                                    public void failed(boolean refused, String reason) {
+                                        attempts.remove(to);
+                                        life.offer(new Event.ConnectFailed(to, refused, reason));
+                                    }
+                                });
         attempts.put(to, attempt);
     }
 
@@ -108,7 +86,7 @@ final class SimMesh {
 
     private void write(@Nullable Link link, NodeId to, int commandId, PeerMessage message) {
         if (link == null) {
-            sink.accept(new Event.SendFailed(to, commandId));
+            life.offer(new Event.SendFailed(to, commandId));
         } else {
             link.write(commandId, message, clock.next());
         }
@@ -122,8 +100,7 @@ final class SimMesh {
 
     /// Closes all connections at the orderly end of the process. Written data is still sent.
     void closeAll() {
-        List<NodeId> peers = config.remotes().stream().map(node -> node.id()).toList();
-        peers.forEach(this::disconnect);
+        life.config().remotes().forEach(node -> disconnect(node.id()));
         unidentified.forEach(Link::close);
         unidentified.clear();
     }
@@ -152,7 +129,7 @@ final class SimMesh {
 
     private void deliver(
             NodeId from, int commandId, PeerMessage message, Optional<PeerAside.Place> place) {
-        sink.accept(new Event.MessageReceived(from, commandId, news(from).inOrder(message, place)));
+        life.offer(new Event.MessageReceived(from, commandId, news(from).inOrder(message, place)));
     }
 
     private PeerNews news(NodeId from) {
@@ -167,13 +144,13 @@ final class SimMesh {
             return;
         }
         String source = link.endpoint.remoteHost().address();
-        switch (PeerAdmission.decide(config, source, info, codec.isAuthentic(packet))) {
+        switch (PeerAdmission.decide(life.config(), source, info, codec.isAuthentic(packet))) {
             case PeerAdmission.Admit(NodeId peer) -> {
                 unidentified.remove(link);
                 link.peer = peer;
                 Optional.ofNullable(inbound.put(peer, link)).ifPresent(Link::close);
                 NodeInfo now = news(peer).inOrder(info, opened.aside().place());
-                sink.accept(new Event.PeerAccepted(peer, packet.commandId(), now));
+                life.offer(new Event.PeerAccepted(peer, packet.commandId(), now));
             }
             case PeerAdmission.OwnId _ -> link.ownId = true;
             case PeerAdmission.Refuse _ -> refuse(link, packet.commandId(), true);
@@ -198,7 +175,7 @@ final class SimMesh {
                         case INBOUND -> inbound;
                     };
             if (side.remove(peer, link)) {
-                sink.accept(new Event.LinkClosed(peer, link.side, reason));
+                life.offer(new Event.LinkClosed(peer, link.side, reason));
             }
         }
     }
@@ -225,12 +202,12 @@ final class SimMesh {
                 // stamp.
                 PeerAside whole = places.next(message).map(aside::placed).orElse(aside);
                 byte[] bytes = PacketStream.write(codec.encode(commandId, message, whole));
-                trace.packet(Trace.fingerprint(bytes, PeerPacketDecoder.HEADER_LENGTH));
+                cluster.trace().packet(Trace.fingerprint(bytes, PeerPacketDecoder.HEADER_LENGTH));
                 endpoint.write(bytes);
             } else {
                 SimPacket packet =
                         messageCache.packet(commandId, message).placed(places.next(message));
-                trace.packet(packet.fingerprint());
+                cluster.trace().packet(packet.fingerprint());
                 endpoint.write(packet);
             }
         }

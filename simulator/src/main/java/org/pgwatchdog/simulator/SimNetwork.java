@@ -26,9 +26,13 @@ final class SimNetwork {
         return from.powered() && to.powered() && cuts.passes(from, to);
     }
 
+    boolean passesBothWays(SimHost one, SimHost other) {
+        return passes(one, other) && passes(other, one);
+    }
+
     /// Whether two running processes can reach each other.
     boolean joined(SimHost one, SimHost other) {
-        return one.running() && other.running() && passes(one, other) && passes(other, one);
+        return one.running() && other.running() && passesBothWays(one, other);
     }
 
     /// Whether data sent during a cut still waits for its repetition.
@@ -62,7 +66,7 @@ final class SimNetwork {
         }
         SimHost from = attempt.from();
         SimHost to = attempt.to();
-        if (!passes(from, to) || !passes(to, from)) {
+        if (!passesBothWays(from, to)) {
             Duration next = NetworkTimes.CONNECT_REPEAT.multipliedBy(1L << count);
             if (attempt.waited().plus(next).compareTo(NetworkTimes.CONNECT_TIMEOUT) > 0) {
                 Duration rest = NetworkTimes.CONNECT_TIMEOUT.minus(attempt.waited());

@@ -73,10 +73,7 @@ final class SimPrimaries {
         boolean suspended =
                 primary[database]
                         && cluster.timeline().now() - until[database] > PATIENCE.toNanos();
-        return !suspended
-                && (home == host
-                        || (cluster.network().passes(host, home)
-                                && cluster.network().passes(home, host)));
+        return !suspended && (home == host || cluster.network().passesBothWays(host, home));
     }
 
     private boolean writes(int database) {
@@ -189,10 +186,7 @@ final class SimPrimaries {
         if (!hasDatabase(host)) {
             return;
         }
-        cluster.timeline()
-                .after(
-                        prng.between(ACT_MIN, ACT_MAX),
-                        () -> host.life().ifPresent(life -> life.offer(seen(host.id()))));
+        cluster.timeline().after(prng.between(ACT_MIN, ACT_MAX), () -> host.offer(seen(host.id())));
     }
 
     private void hold(int database) {

@@ -129,7 +129,7 @@ final class SimRoutes {
     private void carryOut(SimHost host, int table) {
         if (!cluster.segment().holds(host)) {
             staleChanges++;
-            cluster.trace().note("n" + host.id(), "a late call takes table " + table);
+            cluster.trace().note(host, "a late call takes table " + table);
         }
         leadsTo[table] = host.id();
     }

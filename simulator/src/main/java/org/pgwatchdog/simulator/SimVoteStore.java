@@ -81,8 +81,7 @@ final class SimVoteStore {
     private void keep(VoteRecord next) {
         VoteRecord old = record;
         if (old != null && next.term() < old.term()) {
-            throw Violation.safety(
-                    "n" + host.id() + " stores term " + next.term() + " after " + old.term());
+            throw Violation.safety(host + " stores term " + next.term() + " after " + old.term());
         }
         next.votedFor().ifPresent(candidate -> requireOneVote(next.term(), candidate));
         record = next;

@@ -65,10 +65,10 @@ final class SimWitnessStore {
     ///
     /// @return the repair
     Runnable cut(SimHost host) {
-        cluster.trace().note("n" + host.id(), "loses the witness store");
+        cluster.trace().note(host, "loses the witness store");
         cuts[host.id()]++;
         return () -> {
-            cluster.trace().note("n" + host.id(), "may reach the witness store again");
+            cluster.trace().note(host, "may reach the witness store again");
             cuts[host.id()]--;
         };
     }

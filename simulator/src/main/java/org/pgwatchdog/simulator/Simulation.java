@@ -28,7 +28,7 @@ public final class Simulation {
     private Consumer<SimCluster> arrangement = _ -> {};
 
     public Simulation(SimulationOptions options) {
-        this(options, Simulation::noClock);
+        this(options, () -> 0);
     }
 
     /// Creates a run that also reports its speed.
@@ -82,10 +82,6 @@ public final class Simulation {
     Simulation arranged(Consumer<SimCluster> more) {
         arrangement = arrangement.andThen(more);
         return this;
-    }
-
-    private static long noClock() {
-        return 0;
     }
 
     /// Runs to the end and prints options, transitions and the result.
@@ -159,10 +155,10 @@ public final class Simulation {
             cluster.databaseFaults().requireReplacement();
             requireSettled(cluster, "not settled after the failover");
         }
-        long fingerprint = statesFingerprint(cluster);
+        String states = FinalChecker.states(cluster);
         cluster.runUntil(timeline.now() + QUIET.toNanos());
         requireSettled(cluster, "no longer settled");
-        if (statesFingerprint(cluster) != fingerprint) {
+        if (!FinalChecker.states(cluster).equals(states)) {
             throw Violation.liveness("a settled cluster moved without a cause");
         }
     }
@@ -176,11 +172,6 @@ public final class Simulation {
         if (!complaints.isEmpty()) {
             throw Violation.liveness(what + ": " + String.join("; ", complaints));
         }
-    }
-
-    /// A number that changes when any node's state changes.
-    private static long statesFingerprint(SimCluster cluster) {
-        return FinalChecker.states(cluster).chars().asLongStream().reduce(7, (a, b) -> a * 31 + b);
     }
 
     private void printOptions(PrintStream out, SimCluster cluster, Nemesis nemesis) {

@@ -32,7 +32,7 @@ final class StepChecker {
 
     private static final Duration PACE_SPAN = Duration.ofSeconds(1);
 
-    private final int node;
+    private final SimHost host;
     private final RecentIds foreignIds;
     private int lastOwnId;
     private boolean anyOwnId;
@@ -42,8 +42,8 @@ final class StepChecker {
     private int changesInSpan;
 
     /// @param nodes the number of nodes in the cluster
-    StepChecker(int node, int nodes) {
-        this.node = node;
+    StepChecker(SimHost host, int nodes) {
+        this.host = host;
         this.foreignIds = new RecentIds(Math.max(FOREIGN_IDS_MIN, FOREIGN_IDS_PER_NODE * nodes));
     }
 
@@ -75,31 +75,7 @@ final class StepChecker {
                 case Effect.Escalate(long ticket) -> checkTicket(ticket);
                 case Effect.Deescalate(long ticket) -> checkTicket(ticket);
                 case Effect.ReassertVip(long ticket) -> checkTicket(ticket);
-                case Effect.RenewLease _,
-                        Effect.YieldVip _,
-                        Effect.LeaveVip _,
-                        Effect.PrepareVip _,
-                        Effect.PersistVote _,
-                        Effect.ReadWitness _,
-                        Effect.WriteWitness _,
-                        Effect.Connect _,
-                        Effect.Disconnect _,
-                        Effect.Reply _,
-                        Effect.ControlReply _,
-                        Effect.SyncBackends _,
-                        Effect.RunFailover _,
-                        Effect.RoleChanged _,
-                        Effect.FailoverAnswered _,
-                        Effect.RestoreQuarantined _,
-                        Effect.ResubmitQuarantined _,
-                        Effect.RunClusterCommand _,
-                        Effect.RecoveryMode _,
-                        Effect.DrainClients _,
-                        Effect.PermitPrimary _,
-                        Effect.EndPrimary _,
-                        Effect.ResumePrimary _,
-                        Effect.Notice _,
-                        Effect.Halt _ -> {
+                default -> {
                     // No further check.
                 }
             }
@@ -216,6 +192,6 @@ final class StepChecker {
     }
 
     private Violation failure(String text) {
-        return Violation.safety("n" + node + ": " + text);
+        return Violation.safety(host + ": " + text);
     }
 }

@@ -63,11 +63,7 @@ final class Takeovers {
     }
 
     private boolean hasMajority(SimHost host) {
-        long others =
-                cluster.hosts().stream()
-                        .filter(other -> other != host && cluster.network().joined(host, other))
-                        .count();
-        return host != victim && others >= cluster.plan().standbysNeeded();
+        return host != victim && cluster.peersOf(host) >= cluster.plan().standbysNeeded();
     }
 
     void end() {

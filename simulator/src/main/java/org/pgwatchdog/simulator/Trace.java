@@ -1,5 +1,8 @@
 package org.pgwatchdog.simulator;
 
+import static org.pgwatchdog.simulator.Seed.FNV_OFFSET;
+import static org.pgwatchdog.simulator.Seed.FNV_PRIME;
+
 import java.io.PrintStream;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -22,8 +25,7 @@ import org.pgwatchdog.core.model.NodeId;
 /// The record of one run: a fingerprint, counts, and text lines for people, one per transition, fault or change of the
 /// address.
 final class Trace {
-    private static final long FNV_OFFSET = 0xcbf29ce484222325L;
-    private static final long FNV_PRIME = 0x100000001b3L;
+
     private static final VarHandle EIGHT_BYTES =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -91,11 +93,7 @@ final class Trace {
     }
 
     private void printStep(PrintStream stream, SimHost host, Event event, List<Effect> effects) {
-        String time =
-                "%6d.%06d"
-                        .formatted(
-                                timeline.now() / 1_000_000_000L,
-                                timeline.now() % 1_000_000_000L / 1000);
+        String time = clock(timeline.now());
         stream.println(time + "  n" + host.id() + " <- " + event);
         effects.forEach(effect -> stream.println(time + "  n" + host.id() + "    -> " + effect));
     }
@@ -119,6 +117,10 @@ final class Trace {
         line(who, () -> text);
     }
 
+    void note(Host<?> host, String text) {
+        note(host.toString(), text);
+    }
+
     private void line(String who, Supplier<String> what) {
         Line line = new Line(timeline.now(), who, what);
         out.ifPresent(stream -> stream.println(line.inWords()));
@@ -137,7 +139,7 @@ final class Trace {
         try {
             play.run();
         } catch (RuntimeException | AssertionError fault) {
-            failure = Optional.of(CrashReport.of("outside of a step", fault));
+            failure = Optional.of(Violation.crash("outside of a step", fault));
         }
         return new SimulationResult(
                 failure.map(Violation::kind).orElse(SimulationResult.Kind.OK),
@@ -153,15 +155,13 @@ final class Trace {
 
     private record Line(long nanos, String who, Supplier<String> what) {
         String inWords() {
-            return String.format(
-                            Locale.ROOT,
-                            "%6d.%06d  %-3s %s",
-                            nanos / 1_000_000_000L,
-                            nanos % 1_000_000_000L / 1000,
-                            who,
-                            what.get())
-                    .stripTrailing();
+            return "%s  %-3s %s".formatted(clock(nanos), who, what.get()).stripTrailing();
         }
+    }
+
+    private static String clock(long nanos) {
+        return String.format(
+                Locale.ROOT, "%6d.%06d", nanos / 1_000_000_000L, nanos % 1_000_000_000L / 1000);
     }
 
     /// Records an outgoing packet. Its content is added to the fingerprint only here, not again with the effect that
