@@ -9,6 +9,7 @@ import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.PoolConfig;
 import org.pgwatchdog.core.model.WatchdogConfig;
+import org.pgwatchdog.simulator.Profile.Trait;
 import org.pgwatchdog.wire.auth.AuthMethod;
 import org.pgwatchdog.wire.auth.PeerAuthentication;
 import org.pgwatchdog.wire.auth.WatchdogKey;
@@ -52,13 +53,13 @@ record ClusterPlan(
         int deadtimeMillis = keepaliveMillis * prng.between(3, 8);
         boolean halfVotes = mixed && prng.chance(Ratio.percent(50));
         WatchdogConfig.Membership membership = mixed ? membership(prng) : FIXED;
-        if (options.profile().hasWitnessStore()) {
+        if (options.profile().has(Trait.WITNESS_STORE)) {
             membership = WatchdogConfig.Membership.WITH_WITNESS_STORE;
         }
-        boolean databases = options.profile().hasDatabases();
+        boolean databases = options.profile().has(Trait.DATABASES);
         WatchdogConfig.Failover failover =
                 databases
-                        ? failover(prng, options.profile().fencesPrimaries())
+                        ? failover(prng, options.profile().has(Trait.FENCING))
                         : WatchdogConfig.Failover.DEFAULT;
         boolean samePriority = !mixed || prng.chance(Ratio.percent(30));
         List<NodeAddress> addresses = new ArrayList<>();
@@ -144,7 +145,7 @@ record ClusterPlan(
         static Clocks draw(SimulationOptions options, Prng prng) {
             Profile profile = options.profile();
             boolean chosen = prng.chance(Ratio.percent(75));
-            boolean leased = profile.hasLeases() || chosen;
+            boolean leased = profile.has(Trait.ALWAYS_LEASES) || chosen;
             int most = prng.pick(List.of(0, 100, RATE_MAX_PPM));
             List<Integer> natives = new ArrayList<>();
             List<Integer> rates = new ArrayList<>();
@@ -160,7 +161,7 @@ record ClusterPlan(
             boolean tight = prng.chance(Ratio.percent(30));
             boolean shorter =
                     profile == Profile.SHORTER_LEASES
-                            || (profile.hasWitnessStore() && prng.chance(Ratio.percent(30)));
+                            || (profile.has(Trait.WITNESS_STORE) && prng.chance(Ratio.percent(30)));
             if (profile == Profile.SHORTER_LEASES && prng.chance(Ratio.percent(50))) {
                 natives.add(prng.below(options.nodes()));
             }

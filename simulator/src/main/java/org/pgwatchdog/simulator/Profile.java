@@ -1,6 +1,7 @@
 package org.pgwatchdog.simulator;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -27,132 +28,81 @@ public enum Profile {
     /// Different priorities, half votes, shrinking membership and witnesses, with all kinds of cluster faults.
     MIXED_CONFIGS,
     /// Leases with fast and slow clocks, all kinds of cluster faults, lost and slow votes, and pauses by operators.
-    LEASES,
+    LEASES(Trait.ALWAYS_LEASES),
     /// Voters are restarted at once, some without their votes, while leaders are cut off or wrongly counted as dead.
-    FORGETFUL_VOTERS,
+    FORGETFUL_VOTERS(Trait.ALWAYS_LEASES),
     /// One fault at a time hits the leader of a settled cluster; another node must hold the address in time.
-    TAKEOVERS,
+    TAKEOVERS(Trait.ALWAYS_LEASES),
     /// Leases in a cluster where some nodes behave as natives.
-    AMONG_NATIVES,
+    AMONG_NATIVES(Trait.ALWAYS_LEASES),
     /// Databases die and come back, and pools are cut off from them. The watchdogs have no faults.
-    DATABASES,
+    DATABASES(Trait.DATABASES),
     /// The same, while leaders are killed, stopped, frozen and cut off.
-    DATABASES_AND_LEADERS,
+    DATABASES_AND_LEADERS(Trait.DATABASES),
     /// Settings change while the cluster runs, by reloads and by restarts of one node after the other, so that nodes
     /// with different settings run together. With other faults.
-    CHANGING_CONFIGS,
+    CHANGING_CONFIGS(Trait.DRAWN_LATER, Trait.ALWAYS_LEASES),
     /// Wall clocks are constantly set by up to an hour, with other faults. In some clusters one node behaves as a
     /// native.
-    CLOCK_STEPS,
+    CLOCK_STEPS(Trait.DRAWN_LATER, Trait.ALWAYS_LEASES),
     /// Cloud route tables lead to the address. Their changes may take effect long after the call, while the leader
     /// changes.
-    LATE_WRITES,
-    /// Leaders are killed together with the guard of their address, which then stays until the kernel drops it. Runs
-    /// only when requested by name.
-    LOST_GUARDS,
-    /// Leaders use shorter times while the cluster has no native; nodes that behave as natives come and go. Runs only
-    /// when requested by name.
-    SHORTER_LEASES,
-    /// The nodes have never voted but cannot know that, and start one after the other. No other faults. Runs only when
-    /// requested by name.
-    NEW_CLUSTERS,
-    /// Leaders hand over or are stopped in order, and shortly afterwards a fault hits one of the nodes. Runs only when
-    /// requested by name.
-    HAND_OVERS,
-    /// Like [#LEASES], and the leader's process is restarted again and again. Runs only when requested by name.
-    RESTARTS,
+    LATE_WRITES(Trait.DRAWN_LATER, Trait.ALWAYS_LEASES),
+    /// Leaders are killed together with the guard of their address, which then stays until the kernel drops it.
+    LOST_GUARDS(Trait.BY_NAME, Trait.ALWAYS_LEASES),
+    /// Leaders use shorter times while the cluster has no native; nodes that behave as natives come and go.
+    SHORTER_LEASES(Trait.BY_NAME, Trait.ALWAYS_LEASES),
+    /// The nodes have never voted but cannot know that, and start one after the other. No other faults.
+    NEW_CLUSTERS(Trait.BY_NAME, Trait.ALWAYS_LEASES),
+    /// Leaders hand over or are stopped in order, and shortly afterwards a fault hits one of the nodes.
+    HAND_OVERS(Trait.BY_NAME, Trait.ALWAYS_LEASES),
+    /// Like [#LEASES], and the leader's process is restarted again and again.
+    RESTARTS(Trait.BY_NAME, Trait.ALWAYS_LEASES),
     /// Each of the first three hosts has a database, whose node keeps it from accepting writes without a permit. All faults
-    /// of databases and of leaders. Runs only when requested by name.
-    FENCED_PRIMARIES,
-    /// Two nodes and a witness store, which is slow, away, answers late or loses its record, with all faults of [#RESTARTS]. Runs
-    /// only when requested by name.
-    WITNESS,
-    /// Like [#FENCED_PRIMARIES], with two nodes and a witness store. Runs only when requested by name.
-    WITNESSED_PRIMARIES,
-    /// Nodes with the protocol of Pgpool-II 3.3 and 3.4 are killed, stopped, frozen and cut off. Runs only when
-    /// requested by name.
-    LEGACY,
-    /// The same with delayed packets, clusters cut in two, nodes that forget, and overlapping faults. Runs only when
-    /// requested by name.
-    LEGACY_HARSH;
+    /// of databases and of leaders.
+    FENCED_PRIMARIES(Trait.BY_NAME, Trait.ALWAYS_LEASES, Trait.DATABASES, Trait.FENCING),
+    /// Two nodes and a witness store, which is slow, away, answers late or loses its record, with all faults of [#RESTARTS].
+    WITNESS(Trait.BY_NAME, Trait.ALWAYS_LEASES, Trait.WITNESS_STORE),
+    /// Like [#FENCED_PRIMARIES], with two nodes and a witness store.
+    WITNESSED_PRIMARIES(
+            Trait.BY_NAME,
+            Trait.ALWAYS_LEASES,
+            Trait.DATABASES,
+            Trait.FENCING,
+            Trait.WITNESS_STORE),
+    /// Nodes with the protocol of Pgpool-II 3.3 and 3.4 are killed, stopped, frozen and cut off.
+    LEGACY(Trait.BY_NAME, Trait.PROTOCOL_3),
+    /// The same with delayed packets, clusters cut in two, nodes that forget, and overlapping faults.
+    LEGACY_HARSH(Trait.BY_NAME, Trait.PROTOCOL_3);
 
-    /// Whether the nodes use the protocol of Pgpool-II 3.3 and 3.4.
-    boolean isLegacy() {
-        return this == LEGACY || this == LEGACY_HARSH;
+    /// What sets a profile's clusters apart, besides their faults.
+    enum Trait {
+        /// No seed selects the profile; it runs only when requested by name.
+        BY_NAME,
+        /// The profile was added later. Such profiles take an equal share of seeds from all earlier ones, so that the remaining
+        /// seeds keep their meaning.
+        DRAWN_LATER,
+        /// All runs use leases.
+        ALWAYS_LEASES,
+        /// Pgpools and databases are simulated.
+        DATABASES,
+        /// Nodes keep their databases from accepting writes without a permit.
+        FENCING,
+        /// Two nodes have a witness store.
+        WITNESS_STORE,
+        /// The nodes use the protocol of Pgpool-II 3.3 and 3.4.
+        PROTOCOL_3
     }
 
-    /// Whether a seed may select this profile. The others run only when requested by name.
-    boolean isDrawn() {
-        return switch (this) {
-            case LOST_GUARDS,
-                    SHORTER_LEASES,
-                    NEW_CLUSTERS,
-                    HAND_OVERS,
-                    RESTARTS,
-                    FENCED_PRIMARIES,
-                    WITNESS,
-                    WITNESSED_PRIMARIES ->
-                    false;
-            default -> !isLegacy();
-        };
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+    private final List<Trait> traits;
+
+    Profile(Trait... traits) {
+        this.traits = List.of(traits);
     }
 
-    /// Whether pgpools and databases are simulated.
-    boolean hasDatabases() {
-        return this == DATABASES || this == DATABASES_AND_LEADERS || fencesPrimaries();
-    }
-
-    /// Whether nodes keep their databases from accepting writes without a permit.
-    boolean fencesPrimaries() {
-        return this == FENCED_PRIMARIES || this == WITNESSED_PRIMARIES;
-    }
-
-    /// Whether two nodes have a witness store.
-    boolean hasWitnessStore() {
-        return this == WITNESS || this == WITNESSED_PRIMARIES;
-    }
-
-    /// Whether the profile was added later. Such profiles take an equal share of seeds from all earlier ones, so that
-    /// the remaining seeds keep their meaning.
-    boolean isLater() {
-        return this == CHANGING_CONFIGS || this == CLOCK_STEPS || this == LATE_WRITES;
-    }
-
-    /// Whether all runs of this profile use leases.
-    boolean hasLeases() {
-        return switch (this) {
-            case LEASES,
-                    FORGETFUL_VOTERS,
-                    TAKEOVERS,
-                    AMONG_NATIVES,
-                    CHANGING_CONFIGS,
-                    CLOCK_STEPS,
-                    LATE_WRITES,
-                    LOST_GUARDS,
-                    SHORTER_LEASES,
-                    NEW_CLUSTERS,
-                    HAND_OVERS,
-                    RESTARTS,
-                    FENCED_PRIMARIES,
-                    WITNESS,
-                    WITNESSED_PRIMARIES ->
-                    true;
-            case CALM,
-                    LOSSY_HEARTBEAT,
-                    MINORITY_CUT,
-                    MAJORITY_CUT,
-                    ASYMMETRIC,
-                    FLAPPING_LEADER,
-                    SLOW_ESCALATION,
-                    PAUSES,
-                    ROLLING_RESTART,
-                    MIXED_CONFIGS,
-                    DATABASES,
-                    DATABASES_AND_LEADERS,
-                    LEGACY,
-                    LEGACY_HARSH ->
-                    false;
-        };
+    boolean has(Trait trait) {
+        return traits.contains(trait);
     }
 
     /// The name on the command line, for example `minority-cut`.

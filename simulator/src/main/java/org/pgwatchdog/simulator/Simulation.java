@@ -11,6 +11,7 @@ import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.VoterMemory;
 import org.pgwatchdog.core.model.WatchdogConfig;
+import org.pgwatchdog.simulator.Profile.Trait;
 
 /// One run of a whole cluster in virtual time. In the first phase the faults of a profile occur, and safety is checked
 /// after every event. Then everything is repaired, and the cluster must settle within a computed time and stay settled.
@@ -95,7 +96,7 @@ public final class Simulation {
     }
 
     private SimulationResult run(Optional<PrintStream> out) {
-        if (options.profile().isLegacy()) {
+        if (options.profile().has(Trait.PROTOCOL_3)) {
             return new LegacySimulation(options, LegacyCore::real, out, everyStep).run();
         }
         Seed seed = new Seed(options.seed());
@@ -128,7 +129,7 @@ public final class Simulation {
         if (options.profile() == Profile.LOST_GUARDS) {
             cluster.guardsDieToo();
         }
-        if (options.profile().fencesPrimaries()) {
+        if (options.profile().has(Trait.FENCING)) {
             cluster.primaries().begin();
         }
         if (options.profile() == Profile.NEW_CLUSTERS) {

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.pgwatchdog.simulator.Profile.Trait;
 
 /// The options that determine a run completely.
 ///
@@ -17,10 +18,10 @@ import java.util.OptionalInt;
 public record SimulationOptions(int nodes, long seed, Duration duration, Profile profile) {
     /// The profiles that a seed may select.
     static final List<Profile> DRAWN =
-            Arrays.stream(Profile.values()).filter(Profile::isDrawn).toList();
+            Arrays.stream(Profile.values()).filter(one -> !one.has(Trait.BY_NAME)).toList();
 
     private static final List<Profile> EARLIER =
-            DRAWN.stream().filter(one -> !one.isLater()).toList();
+            DRAWN.stream().filter(one -> !one.has(Trait.DRAWN_LATER)).toList();
 
     private static final BigDecimal NANOS_PER_HOUR = BigDecimal.valueOf(3_600_000_000_000L);
 
@@ -38,7 +39,7 @@ public record SimulationOptions(int nodes, long seed, Duration duration, Profile
             throw new IllegalArgumentException(
                     "nodes must be 1 to " + NODES_MAX + ", not " + nodes);
         }
-        if (profile.hasWitnessStore() && nodes != 2) {
+        if (profile.has(Trait.WITNESS_STORE) && nodes != 2) {
             throw new IllegalArgumentException(
                     "profile " + profile.label() + " has 2 nodes, not " + nodes);
         }
@@ -55,9 +56,12 @@ public record SimulationOptions(int nodes, long seed, Duration duration, Profile
         Duration drawnDuration = hours(BigDecimal.valueOf(prng.between(4, 14), 2));
         Profile earlier = prng.pick(EARLIER);
         Profile any = new Seed(seed).derive("profile").pick(DRAWN);
-        Profile drawnProfile = any.isLater() ? any : earlier;
+        Profile drawnProfile = any.has(Trait.DRAWN_LATER) ? any : earlier;
         return new SimulationOptions(
-                nodes.orElse(profile.filter(Profile::hasWitnessStore).isPresent() ? 2 : drawnNodes),
+                nodes.orElse(
+                        profile.filter(one -> one.has(Trait.WITNESS_STORE)).isPresent()
+                                ? 2
+                                : drawnNodes),
                 seed,
                 duration.orElse(drawnDuration),
                 profile.orElse(drawnProfile));

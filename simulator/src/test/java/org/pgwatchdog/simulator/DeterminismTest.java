@@ -7,6 +7,7 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.pgwatchdog.simulator.Profile.Trait;
 
 /// The simulator must repeat itself, or a failing seed is worth nothing.
 final class DeterminismTest {
@@ -16,7 +17,7 @@ final class DeterminismTest {
         SimulationOptions options =
                 SimulationOptions.of(
                         4711,
-                        OptionalInt.of(profile.hasWitnessStore() ? 2 : 4),
+                        OptionalInt.of(profile.has(Trait.WITNESS_STORE) ? 2 : 4),
                         Optional.of(SilentRun.SHORT),
                         Optional.of(profile));
         SimulationResult first = SilentRun.of(options);
