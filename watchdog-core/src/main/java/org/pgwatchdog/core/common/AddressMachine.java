@@ -54,7 +54,9 @@ public abstract class AddressMachine {
         deadline = until;
     }
 
-    /// @param withCommand whether the escalation command runs first
+    /// Raises the virtual IP.
+///
+/// @param withCommand whether the escalation command runs first
     protected final void raise(boolean withCommand) {
         node().out().info(NoticeCode.ESCALATION_STARTED, "watchdog: escalation started");
         orderRaise(withCommand);
