@@ -23,22 +23,22 @@ final class AddressChecker {
 
     AddressChecker(SimCluster cluster) {
         this.cluster = cluster;
-        this.besideNatives = cluster.plan().hasNatives();
-        this.aloneSince = new long[cluster.plan().nodes()];
-        this.aloneAndWatchingSince = new long[cluster.plan().nodes()];
-        this.notLeadingSince = new long[cluster.plan().nodes()];
+        this.besideNatives = cluster.plan.hasNatives();
+        this.aloneSince = new long[cluster.plan.nodes()];
+        this.aloneAndWatchingSince = new long[cluster.plan.nodes()];
+        this.notLeadingSince = new long[cluster.plan.nodes()];
         Arrays.fill(aloneSince, NOT);
         Arrays.fill(aloneAndWatchingSince, NOT);
         Arrays.fill(notLeadingSince, NOT);
     }
 
     void check() {
-        AddressBounds bounds = cluster.configFiles().bounds();
+        AddressBounds bounds = cluster.configFiles.bounds();
         int holders = 0;
-        for (SimHost host : cluster.hosts()) {
+        for (SimHost host : cluster.hosts) {
             int id = host.id();
             NodeLife life = host.running() ? host.life().orElse(null) : null;
-            if (life == null || !cluster.segment().holds(host) || life.escalation().releasing()) {
+            if (life == null || !cluster.segment.holds(host) || life.escalation.releasing()) {
                 aloneSince[id] = NOT;
                 aloneAndWatchingSince[id] = NOT;
                 notLeadingSince[id] = NOT;
@@ -49,8 +49,8 @@ final class AddressChecker {
             checkAlone(life, !paused && isAlone(host), bounds);
             boolean unasked =
                     !host.leads()
-                            && !cluster.agreedOverlap().isHandingOver(host)
-                            && !cluster.leftAddresses().isUnguarded(host);
+                            && !cluster.agreedOverlap.isHandingOver(host)
+                            && !cluster.leftAddresses.isUnguarded(host);
             notLeadingSince[id] = since(notLeadingSince[id], unasked);
             if (isTooLong(notLeadingSince[id], bounds.notLeading())) {
                 throw tooLong("n" + id + " holds it, not leading", bounds.notLeading());
@@ -58,9 +58,9 @@ final class AddressChecker {
         }
         twoSince = since(twoSince, holders > 1);
         if (twoSince != NOT) {
-            longestOverlap = Math.max(longestOverlap, cluster.timeline().now() - twoSince);
+            longestOverlap = Math.max(longestOverlap, cluster.timeline.now() - twoSince);
         }
-        if (cluster.configFiles().fixedMembership() && isTooLong(twoSince, bounds.splitBrain())) {
+        if (cluster.configFiles.fixedMembership() && isTooLong(twoSince, bounds.splitBrain())) {
             throw tooLong(holders + " nodes hold it", bounds.splitBrain());
         }
     }
@@ -68,10 +68,10 @@ final class AddressChecker {
     /// Checks a leader without a majority. The shorter limit applies only from the moment when its life check watches
     /// all nodes, which begins with each node's first heartbeat. Until then the longer limit of the beacons applies.
     private void checkAlone(NodeLife life, boolean alone, AddressBounds bounds) {
-        int id = life.host().id();
+        int id = life.host.id();
         aloneSince[id] = since(aloneSince[id], alone);
         aloneAndWatchingSince[id] =
-                since(aloneAndWatchingSince[id], alone && life.heartbeats().watchesAll());
+                since(aloneAndWatchingSince[id], alone && life.heartbeats.watchesAll());
         boolean watched = isTooLong(aloneAndWatchingSince[id], bounds.alone());
         if (watched || isTooLong(aloneSince[id], bounds.aloneUnwatched())) {
             throw tooLong(
@@ -89,11 +89,11 @@ final class AddressChecker {
         if (!holds) {
             return NOT;
         }
-        return old == NOT ? cluster.timeline().now() : old;
+        return old == NOT ? cluster.timeline.now() : old;
     }
 
     private boolean isTooLong(long since, Duration most) {
-        return since != NOT && cluster.timeline().now() - since > most.toNanos();
+        return since != NOT && cluster.timeline.now() - since > most.toNanos();
     }
 
     private static Violation tooLong(String what, Duration most) {
@@ -103,10 +103,10 @@ final class AddressChecker {
     }
 
     private boolean isAlone(SimHost host) {
-        if (!cluster.configFiles().fixedMembership()) {
+        if (!cluster.configFiles.fixedMembership()) {
             return false;
         }
-        int store = cluster.witnessStore().isReachedBy(host) ? 1 : 0;
-        return cluster.peersOf(host) + store < cluster.plan().standbysNeeded();
+        int store = cluster.witnessStore.isReachedBy(host) ? 1 : 0;
+        return cluster.peersOf(host) + store < cluster.plan.standbysNeeded();
     }
 }

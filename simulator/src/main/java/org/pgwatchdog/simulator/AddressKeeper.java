@@ -22,14 +22,14 @@ final class AddressKeeper {
     }
 
     void begin() {
-        long due = cluster.timeline().now() + RouteKeeper.CHECK_INTERVAL.toNanos();
+        long due = cluster.timeline.now() + RouteKeeper.CHECK_INTERVAL.toNanos();
         life.at(due, () -> look(due));
     }
 
     private void look(long due) {
-        boolean late = cluster.timeline().now() - due > LATE;
-        if (!late && life.surelyLeads() && !cluster.segment().holds(life.host())) {
-            life.escalation().repair(this::failed);
+        boolean late = cluster.timeline.now() - due > LATE;
+        if (!late && life.surelyLeads() && !cluster.segment.holds(life.host)) {
+            life.escalation.repair(this::failed);
         }
         begin();
     }

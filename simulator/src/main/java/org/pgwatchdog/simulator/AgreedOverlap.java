@@ -23,7 +23,7 @@ final class AgreedOverlap {
     private final boolean[] dropping;
 
     AgreedOverlap(SimCluster cluster) {
-        int nodes = cluster.plan().nodes();
+        int nodes = cluster.plan.nodes();
         this.cluster = cluster;
         this.successors = new int[nodes];
         this.leaseEnds = new long[nodes];
@@ -51,12 +51,12 @@ final class AgreedOverlap {
     }
 
     private boolean isOver(int id) {
-        return cluster.timeline().now() >= leaseEnds[id];
+        return cluster.timeline.now() >= leaseEnds[id];
     }
 
     /// Handles one step of a node.
     void stepped(NodeLife life, Event event, ClusterSnapshot after, List<Effect> effects) {
-        int id = life.host().id();
+        int id = life.host.id();
         boolean isNew = event instanceof Event.Started || event instanceof Event.Resumed;
         if (after.leaseRemaining().isPresent() || isNew) {
             successors[id] = NOBODY;

@@ -62,7 +62,7 @@ final class CommandChecker {
     /// Records a decided event. No promise applies to events that an operator ordered or that the settings allow
     /// without quorum or consensus, because both sides of a cut may decide those.
     void decided(NodeLife life, FailoverOperation operation) {
-        WatchdogConfig.Failover rules = life.config().failover();
+        WatchdogConfig.Failover rules = life.config.failover();
         boolean byMajority =
                 rules.whenQuorumExists()
                         && rules.requireConsensus()
@@ -89,24 +89,23 @@ final class CommandChecker {
                     !earlier.life.isCurrent()
                             || (earlier.life != life
                                     && patience.equals(PendingFailovers.RESUME_PATIENCE));
-            boolean hadOrder = !cluster.plan().leased() || !patience.isZero();
+            boolean hadOrder = !cluster.plan.leased() || !patience.isZero();
             boolean unaware =
                     hadOrder && earlier.life != life && witnesses.ledAt(life, earlier.begun);
-            boolean untold =
-                    !cluster.plan().leased() && earlier.over && !earlier.told.contains(life);
-            boolean undone = !life.config().failover().whenQuorumExists() && !promotedBy.equals(id);
+            boolean untold = !cluster.plan.leased() && earlier.over && !earlier.told.contains(life);
+            boolean undone = !life.config.failover().whenQuorumExists() && !promotedBy.equals(id);
             boolean done = earlier.worked && !untold && !undone;
             if (!unaware && (done || (!earlier.over && !lost))) {
                 throw Violation.safety(
                         "n%d runs the command of %s again, though that of n%d %s"
                                 .formatted(
-                                        life.host().id(),
+                                        life.host.id(),
                                         operation,
-                                        earlier.life.host().id(),
+                                        earlier.life.host.id(),
                                         earlier.worked ? "has worked" : "is at it"));
             }
         }
-        known.add(new Run(life, witnesses.following(life), cluster.timeline().now()));
+        known.add(new Run(life, witnesses.following(life), cluster.timeline.now()));
     }
 
     /// Records the end of a process's command, even if the process does not learn of it.
@@ -120,7 +119,7 @@ final class CommandChecker {
     void heardEnd(NodeLife life, NodeId leader) {
         for (List<Run> known : runs.values()) {
             known.stream()
-                    .filter(run -> run.over && run.life.host().id() == leader.value())
+                    .filter(run -> run.over && run.life.host.id() == leader.value())
                     .forEach(run -> run.told.add(life));
         }
     }

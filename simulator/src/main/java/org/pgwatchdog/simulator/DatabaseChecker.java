@@ -51,7 +51,7 @@ final class DatabaseChecker {
 
     /// Records that a host's pool asks for a failover.
     void requested(SimHost host, FailoverRequest request) {
-        requests.add(new Request(host.id(), what(request), cluster.timeline().now()));
+        requests.add(new Request(host.id(), what(request), cluster.timeline.now()));
         if (requests.size() > REQUESTS_KEPT) {
             requests.removeFirst();
         }
@@ -83,7 +83,7 @@ final class DatabaseChecker {
         requireOnce(life, operation);
         boolean isNew = known == null && !announced.contains(id);
         // A leader that is alone with a witness store has had nobody to announce it to.
-        boolean heard = !cluster.witnessStore().isOn();
+        boolean heard = !cluster.witnessStore.isOn();
         if (isNew && resumed && heard && life.snapshot().quorum().permitsEscalation()) {
             throw failure(life, operation, "resumes what nobody began");
         }
@@ -108,7 +108,7 @@ final class DatabaseChecker {
     }
 
     private void requireRules(NodeLife life, FailoverOperation operation) {
-        WatchdogConfig.Failover rules = life.config().failover();
+        WatchdogConfig.Failover rules = life.config.failover();
         if (!rules.whenQuorumExists() || operation.request().has(FailoverRequest.CONFIRMED)) {
             return;
         }
@@ -118,10 +118,9 @@ final class DatabaseChecker {
         }
         if (rules.requireConsensus()) {
             int needed =
-                    ClusterPlan.majorityOf(
-                            known.memberRemoteCount() + 1, life.config().halfVotes());
+                    ClusterPlan.majorityOf(known.memberRemoteCount() + 1, life.config.halfVotes());
             // The store's vote may be as old as that of a node.
-            if (cluster.witnessStore().hasBacked(life.host(), PendingFailovers.DECISION_AGE_MAX)) {
+            if (cluster.witnessStore.hasBacked(life.host, PendingFailovers.DECISION_AGE_MAX)) {
                 needed--;
             }
             int there = votes(life, operation.request(), rules.allowMultipleRequests());
@@ -139,10 +138,9 @@ final class DatabaseChecker {
     }
 
     private int votes(NodeLife life, FailoverRequest request, boolean everyRequestCounts) {
-        Duration waited =
-                cluster.plan().leased() ? PendingFailovers.DECISION_AGE_MAX : Duration.ZERO;
-        Duration window = life.config().failover().voteLifetime().plus(waited).plus(TRANSPORT_MAX);
-        long since = cluster.timeline().now() - window.toNanos();
+        Duration waited = cluster.plan.leased() ? PendingFailovers.DECISION_AGE_MAX : Duration.ZERO;
+        Duration window = life.config.failover().voteLifetime().plus(waited).plus(TRANSPORT_MAX);
+        long since = cluster.timeline.now() - window.toNanos();
         TreeSet<Integer> voters = new TreeSet<>();
         int count = 0;
         for (Request each : requests) {
@@ -177,6 +175,6 @@ final class DatabaseChecker {
     }
 
     private static Violation failure(NodeLife life, FailoverOperation operation, String text) {
-        return Violation.safety("n%d %s: %s".formatted(life.host().id(), text, operation));
+        return Violation.safety("n%d %s: %s".formatted(life.host.id(), text, operation));
     }
 }

@@ -30,16 +30,16 @@ final class DatabaseFaults {
     }
 
     void begin() {
-        cluster.timeline().after(prng.between(ROUND_MIN, ROUND_MAX), this::round);
+        cluster.timeline.after(prng.between(ROUND_MIN, ROUND_MAX), this::round);
     }
 
     /// Attaches each database that is alive but marked as down, through the pgpool of a random node.
     private void round() {
-        SimHost host = prng.pick(cluster.hosts());
+        SimHost host = prng.pick(cluster.hosts);
         for (int database = 0; database < SimDatabases.COUNT; database++) {
 
             boolean attach =
-                    cluster.databases().isAlive(database) && cluster.pool(host).isDown(database);
+                    cluster.databases.isAlive(database) && cluster.pool(host).isDown(database);
             if (attach && host.running()) {
                 order(host, FailoverKind.FAILBACK, database);
             }
@@ -48,50 +48,50 @@ final class DatabaseFaults {
     }
 
     int killPrimary() {
-        int primary = cluster.databases().primary();
-        cluster.databases().kill(primary);
+        int primary = cluster.databases.primary();
+        cluster.databases.kill(primary);
         return primary;
     }
 
     int killAny() {
         int database = prng.below(SimDatabases.COUNT);
-        cluster.databases().kill(database);
+        cluster.databases.kill(database);
         return database;
     }
 
     /// An operator detaches a standby.
     void detachAny() {
-        SimHost host = prng.pick(cluster.hosts());
+        SimHost host = prng.pick(cluster.hosts);
         int database = prng.below(SimDatabases.COUNT);
-        if (host.running() && database != cluster.databases().primary()) {
-            cluster.trace().note(host, "its operator detaches db" + database);
+        if (host.running() && database != cluster.databases.primary()) {
+            cluster.trace.note(host, "its operator detaches db" + database);
             order(host, FailoverKind.DEGENERATE, database);
         }
     }
 
     private static void order(SimHost host, FailoverKind kind, int database) {
-        host.life().flatMap(NodeLife::bridge).ifPresent(bridge -> bridge.order(kind, database));
+        host.life().flatMap(life -> life.bridge).ifPresent(bridge -> bridge.order(kind, database));
     }
 
     /// Cuts some pools off from a database. Returns the action that repairs it.
     Runnable loseWay(List<SimHost> hosts, int database) {
-        cluster.trace().note("db" + database, "out of reach of " + hosts);
-        hosts.forEach(host -> cluster.databases().cut(host, database));
-        return () -> hosts.forEach(host -> cluster.databases().heal(host, database));
+        cluster.trace.note("db" + database, "out of reach of " + hosts);
+        hosts.forEach(host -> cluster.databases.cut(host, database));
+        return () -> hosts.forEach(host -> cluster.databases.heal(host, database));
     }
 
     void repairAll() {
-        cluster.databases().healAll();
+        cluster.databases.healAll();
         for (int database = 0; database < SimDatabases.COUNT; database++) {
-            cluster.databases().revive(database);
+            cluster.databases.revive(database);
         }
     }
 
     /// Kills the primary of a settled cluster. A healthy majority must replace it.
     void requireReplacement() {
         int lost = killPrimary();
-        cluster.runUntil(cluster.timeline().now() + REPLACED_MAX.toNanos());
-        if (cluster.databases().primary() == lost) {
+        cluster.runUntil(cluster.timeline.now() + REPLACED_MAX.toNanos());
+        if (cluster.databases.primary() == lost) {
             throw Violation.liveness(
                     "db"
                             + lost
@@ -105,7 +105,7 @@ final class DatabaseFaults {
     static List<String> complaints(SimCluster cluster) {
         List<String> complaints = new ArrayList<>();
         Optional<BackendStatuses> expected = Optional.empty();
-        for (SimHost host : cluster.hosts()) {
+        for (SimHost host : cluster.hosts) {
             NodeLife life = host.life().orElse(null);
             if (life == null) {
                 continue;
@@ -113,7 +113,7 @@ final class DatabaseFaults {
             if (host.leads()) {
                 expected = Optional.of(cluster.pool(host).book());
             }
-            if (life.bridge().map(SimBridge::isBusy).orElse(false)) {
+            if (life.bridge.map(SimBridge::isBusy).orElse(false)) {
                 complaints.add(host + " still works on a database");
             }
         }
@@ -125,7 +125,7 @@ final class DatabaseFaults {
 
     private static void compare(
             SimCluster cluster, BackendStatuses expected, List<String> complaints) {
-        for (SimHost host : cluster.hosts()) {
+        for (SimHost host : cluster.hosts) {
             Optional<BackendStatuses> book =
                     host.life().flatMap(life -> life.snapshot().backends());
             BackendStatuses pool = cluster.pool(host).book();
@@ -138,15 +138,15 @@ final class DatabaseFaults {
         SimPool leaders = new SimPool();
         leaders.take(expected);
         for (int database = 0; database < SimDatabases.COUNT; database++) {
-            if (cluster.databases().isAlive(database) == leaders.isDown(database)) {
+            if (cluster.databases.isAlive(database) == leaders.isDown(database)) {
                 complaints.add(
                         "db%d is %s, but not in the books"
                                 .formatted(
                                         database,
-                                        cluster.databases().isAlive(database) ? "alive" : "dead"));
+                                        cluster.databases.isAlive(database) ? "alive" : "dead"));
             }
         }
-        int primary = cluster.databases().primary();
+        int primary = cluster.databases.primary();
         if (expected.primaryNodeId() != primary) {
             complaints.add(
                     "the books take db"

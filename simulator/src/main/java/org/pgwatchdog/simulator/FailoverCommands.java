@@ -34,8 +34,8 @@ final class FailoverCommands {
     FailoverCommands(NodeLife life, SimCluster cluster) {
         this.life = life;
         this.cluster = cluster;
-        this.pool = cluster.pool(life.host());
-        this.prng = life.prng();
+        this.pool = cluster.pool(life.host);
+        this.prng = life.prng;
     }
 
     private static final class Order {
@@ -94,7 +94,7 @@ final class FailoverCommands {
         current = order;
         life.offer(new Event.FailoverStarted(order.operation.id()));
         if (order.resume.isPresent()) {
-            look(order, cluster.timeline().now() + order.resume.get().toNanos());
+            look(order, cluster.timeline.now() + order.resume.get().toNanos());
         } else {
             begin(order);
         }
@@ -106,8 +106,8 @@ final class FailoverCommands {
             return;
         }
         boolean replaces = order.request().backendIds().contains(pool.book().primaryNodeId());
-        boolean shows = replaces && cluster.databases().primary() != pool.book().primaryNodeId();
-        if (shows || !replaces || cluster.timeline().now() >= until) {
+        boolean shows = replaces && cluster.databases.primary() != pool.book().primaryNodeId();
+        if (shows || !replaces || cluster.timeline.now() >= until) {
             begin(order);
         } else {
             wake(LOOK_AGAIN, () -> look(order, until));
@@ -117,22 +117,18 @@ final class FailoverCommands {
     /// Continues after a delay. A process that was frozen meanwhile may have lost its role without knowing it, so it
     /// first handles its waiting events.
     private void wake(Duration after, Runnable action) {
-        long due = cluster.timeline().now() + after.toNanos();
-        cluster.timeline()
-                .after(
-                        after,
-                        () ->
-                                life.host()
-                                        .receive(() -> {
-                                            boolean late =
-                                                    cluster.timeline().now() - due
-                                                            > CATCH_UP.toNanos();
-                                            if (late) {
-                                                wake(CATCH_UP, action);
-                                            } else {
-                                                action.run();
-                                            }
-                                        }));
+        long due = cluster.timeline.now() + after.toNanos();
+        cluster.timeline.after(
+                after,
+                () ->
+                        life.host.receive(() -> {
+                            boolean late = cluster.timeline.now() - due > CATCH_UP.toNanos();
+                            if (late) {
+                                wake(CATCH_UP, action);
+                            } else {
+                                action.run();
+                            }
+                        }));
     }
 
     private void begin(Order order) {
@@ -149,38 +145,31 @@ final class FailoverCommands {
                     case DEGENERATE -> ids.contains(primary);
                     case FAILBACK, PROMOTE -> false;
                 };
-        boolean done = cluster.databases().primary() != primary && order.resume.isPresent();
+        boolean done = cluster.databases.primary() != primary && order.resume.isPresent();
         int candidate = needed && !done ? pool.candidate(ids) : SimDatabases.NONE;
         if (candidate != SimDatabases.NONE) {
-            cluster.databaseChecker()
+            cluster.databaseChecker
                     .commands()
                     .begins(life, order.operation, order.resume.orElse(Duration.ZERO));
-            long begun = cluster.timeline().now();
-            cluster.timeline()
-                    .after(
-                            effect,
-                            () -> {
-                                if (!dead) {
-                                    promote(order, candidate, primary, begun);
-                                }
-                            });
+            long begun = cluster.timeline.now();
+            cluster.timeline.after(
+                    effect,
+                    () -> {
+                        if (!dead) {
+                            promote(order, candidate, primary, begun);
+                        }
+                    });
         }
-        cluster.timeline()
-                .after(
-                        length,
-                        () ->
-                                cluster.databaseChecker()
-                                        .commands()
-                                        .ended(life, order.operation.id()));
+        cluster.timeline.after(
+                length, () -> cluster.databaseChecker.commands().ended(life, order.operation.id()));
         wake(length, () -> end(order));
     }
 
     private void promote(Order order, int candidate, int replaced, long begun) {
         DatabaseEventId id = order.operation.id();
-        boolean promised = cluster.databaseChecker().commands().isPromised(id, begun);
-        if (cluster.databases()
-                .promote(candidate, replaced, new SimDatabases.Order(id, promised))) {
-            cluster.databaseChecker().commands().promoted(life, id);
+        boolean promised = cluster.databaseChecker.commands().isPromised(id, begun);
+        if (cluster.databases.promote(candidate, replaced, new SimDatabases.Order(id, promised))) {
+            cluster.databaseChecker.commands().promoted(life, id);
         }
     }
 
@@ -203,14 +192,14 @@ final class FailoverCommands {
             switch (request.kind()) {
                 case DEGENERATE -> pool.set(database, BackendState.DOWN);
                 case FAILBACK -> {
-                    if (cluster.databases().reaches(life.host(), database)) {
+                    if (cluster.databases.reaches(life.host, database)) {
                         pool.set(database, BackendState.UP);
                     }
                 }
                 case PROMOTE -> {}
             }
         }
-        int primary = cluster.databases().primary();
+        int primary = cluster.databases.primary();
         pool.primary(pool.isDown(primary) ? SimDatabases.NONE : primary);
         return pool.book();
     }

@@ -17,13 +17,13 @@ final class FinalChecker {
     /// The problems; empty if the cluster is settled.
     static List<String> complaints(SimCluster cluster) {
         List<String> complaints = new ArrayList<>();
-        List<SimHost> leaders = cluster.hosts().stream().filter(SimHost::leads).toList();
+        List<SimHost> leaders = cluster.hosts.stream().filter(SimHost::leads).toList();
         if (leaders.size() != 1) {
             complaints.add(leaders.size() + " leaders: " + states(cluster));
             return complaints;
         }
         SimHost leader = leaders.getFirst();
-        for (SimHost host : cluster.hosts()) {
+        for (SimHost host : cluster.hosts) {
             NodeLife life = host.life().orElse(null);
             if (life == null) {
                 complaints.add(host + " does not run");
@@ -33,27 +33,27 @@ final class FinalChecker {
                 checkStandby(life, leader, complaints);
             }
             checkView(cluster, life, complaints);
-            if (life.escalation().isBusy()) {
+            if (life.escalation.isBusy()) {
                 complaints.add(host + " still works on the address");
             }
         }
         leader.life().ifPresent(life -> checkLeader(cluster, life, complaints));
-        WitnessRecord witness = cluster.witnessStore().record();
+        WitnessRecord witness = cluster.witnessStore.record();
         boolean rests = witness.enrolled().size() == 2 && witness.ahead().isEmpty();
-        if (cluster.witnessStore().isOn() && !rests) {
+        if (cluster.witnessStore.isOn() && !rests) {
             complaints.add("the witness store holds " + witness);
         }
-        complaints.addAll(cluster.routes().complaints(leader));
-        if (cluster.plan().databases()) {
+        complaints.addAll(cluster.routes.complaints(leader));
+        if (cluster.plan.databases()) {
             complaints.addAll(DatabaseFaults.complaints(cluster));
-            complaints.addAll(cluster.primaries().complaints());
+            complaints.addAll(cluster.primaries.complaints());
         }
         return complaints;
     }
 
     private static void checkStandby(NodeLife life, SimHost leader, List<String> complaints) {
         ClusterSnapshot snapshot = life.snapshot();
-        SimHost host = life.host();
+        SimHost host = life.host;
         if (snapshot.localNode().state() != WatchdogState.STANDBY) {
             complaints.add(host + " is " + snapshot.localNode().state());
         }
@@ -67,8 +67,8 @@ final class FinalChecker {
 
     /// Nodes must know each other's state. Natives do not tell the order of their messages.
     private static void checkView(SimCluster cluster, NodeLife life, List<String> complaints) {
-        for (SimHost other : cluster.hosts()) {
-            if (cluster.plan().isNative(life.host().id()) || cluster.plan().isNative(other.id())) {
+        for (SimHost other : cluster.hosts) {
+            if (cluster.plan.isNative(life.host.id()) || cluster.plan.isNative(other.id())) {
                 continue;
             }
             WatchdogState seen = life.snapshot().node(other.id()).orElseThrow().state();
@@ -77,14 +77,14 @@ final class FinalChecker {
                     .ifPresent(is ->
                             complaints.add(
                                     "n%d takes n%d for %s, which is %s"
-                                            .formatted(life.host().id(), other.id(), seen, is)));
+                                            .formatted(life.host.id(), other.id(), seen, is)));
         }
     }
 
     private static void checkLeader(SimCluster cluster, NodeLife life, List<String> complaints) {
         ClusterSnapshot snapshot = life.snapshot();
-        SimHost host = life.host();
-        if (snapshot.standbyCount() != cluster.plan().nodes() - 1) {
+        SimHost host = life.host;
+        if (snapshot.standbyCount() != cluster.plan.nodes() - 1) {
             complaints.add(host + " counts " + snapshot.standbyCount() + " standbys");
         }
         if (!snapshot.quorum().permitsEscalation()) {
@@ -92,14 +92,14 @@ final class FinalChecker {
         }
         if (snapshot.vip() != ClusterSnapshot.VipPhase.ESCALATED) {
             boolean unleased =
-                    cluster.plan().lease().isPresent() && snapshot.leaseRemaining().isEmpty();
+                    cluster.plan.lease().isPresent() && snapshot.leaseRemaining().isEmpty();
             complaints.add(
                     host
                             + " leads with its address "
                             + snapshot.vip()
                             + (unleased ? ", without a lease in term " + snapshot.term() : ""));
         }
-        List<SimHost> holders = cluster.segment().holders();
+        List<SimHost> holders = cluster.segment.holders();
         if (!holders.equals(List.of(host))) {
             complaints.add("the address is on " + holders + ", not on " + host);
         }
@@ -107,7 +107,7 @@ final class FinalChecker {
 
     /// The states of all nodes, for reports.
     static String states(SimCluster cluster) {
-        return cluster.hosts().stream()
+        return cluster.hosts.stream()
                 .map(host -> host + " " + host.state().map(WatchdogState::label).orElse("down"))
                 .collect(Collectors.joining(", "));
     }

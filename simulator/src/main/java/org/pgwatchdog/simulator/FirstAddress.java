@@ -22,24 +22,24 @@ final class FirstAddress {
     /// Deletes all votes and starts to wait for the address. Not for a cluster of one node, which waits for others as
     /// natives do; that takes 14 s.
     void begin() {
-        awaited = cluster.hosts().size() > 1;
+        awaited = cluster.hosts.size() > 1;
         cluster.vipConduct(VipConduct.QUICK);
-        cluster.hosts().forEach(host -> cluster.votes(host).forget());
+        cluster.hosts.forEach(host -> cluster.votes(host).forget());
     }
 
     void check() {
         if (!awaited) {
             return;
         }
-        long now = cluster.timeline().now();
-        if (!cluster.segment().holders().isEmpty()) {
+        long now = cluster.timeline.now();
+        if (!cluster.segment.holders().isEmpty()) {
             awaited = false;
-            cluster.trace()
-                    .note("", "first address after " + (now - majoritySince) / 1_000_000 + " ms");
+            cluster.trace.note(
+                    "", "first address after " + (now - majoritySince) / 1_000_000 + " ms");
             return;
         }
-        long running = cluster.hosts().stream().filter(SimHost::running).count();
-        if (majoritySince < 0 && running > cluster.plan().standbysNeeded()) {
+        long running = cluster.hosts.stream().filter(SimHost::running).count();
+        if (majoritySince < 0 && running > cluster.plan.standbysNeeded()) {
             majoritySince = now;
         }
         if (majoritySince >= 0 && now - majoritySince > WITHIN.toNanos()) {

@@ -55,7 +55,7 @@ final class HostConfigFiles {
     private record Former(NodeSettings.Waits waits, long until) {}
 
     HostConfigFiles(SimCluster cluster, Prng prng) {
-        ClusterPlan plan = cluster.plan();
+        ClusterPlan plan = cluster.plan;
         this.cluster = cluster;
         this.prng = prng;
         for (WatchdogConfig config : plan.configs()) {
@@ -95,14 +95,14 @@ final class HostConfigFiles {
 
     private void changed(NodeSettings.Waits before) {
         Duration traces = bounds.splitBrain();
-        former.add(new Former(before, cluster.timeline().now() + traces.toNanos()));
+        former.add(new Former(before, cluster.timeline.now() + traces.toNanos()));
         bounds = AddressBounds.of(slowest());
-        cluster.timeline().after(traces, () -> bounds = AddressBounds.of(slowest()));
+        cluster.timeline.after(traces, () -> bounds = AddressBounds.of(slowest()));
     }
 
     /// The longest of each wait that is in force, or was until recently.
     NodeSettings.Waits slowest() {
-        former.removeIf(one -> one.until() <= cluster.timeline().now());
+        former.removeIf(one -> one.until() <= cluster.timeline.now());
         NodeSettings.Waits all = inForce.getFirst().waits();
         for (NodeSettings each : inForce) {
             all = all.atLeast(each.waits());
@@ -146,20 +146,19 @@ final class HostConfigFiles {
                 files.set(id, new NodeSettings(next, keepalive, deadtime));
             }
         }
-        cluster.trace()
-                .note(
-                        "",
-                        "new configuration: keepalive %d ms, deadtime %d ms, lease %d ms"
-                                .formatted(
-                                        keepalive.toMillis(),
-                                        deadtime.toMillis(),
-                                        lease.map(one -> one.length().toMillis()).orElse(0L)));
+        cluster.trace.note(
+                "",
+                "new configuration: keepalive %d ms, deadtime %d ms, lease %d ms"
+                        .formatted(
+                                keepalive.toMillis(),
+                                deadtime.toMillis(),
+                                lease.map(one -> one.length().toMillis()).orElse(0L)));
         rolling = true;
-        restart(new ArrayList<>(cluster.hosts()));
+        restart(new ArrayList<>(cluster.hosts));
     }
 
     private Optional<WatchdogConfig.Lease> lease(Duration deadtime) {
-        if (!cluster.plan().leased()) {
+        if (!cluster.plan.leased()) {
             return Optional.empty();
         }
         // A short lease, the default, or a tight one.
@@ -183,16 +182,15 @@ final class HostConfigFiles {
         if (gone && !over) {
             cluster.start(host);
         }
-        cluster.timeline()
-                .after(
-                        gone ? prng.between(NEXT_MIN, NEXT_MAX) : LOOK,
-                        () -> {
-                            if (gone || over) {
-                                restart(rest);
-                            } else {
-                                startWhenGone(host, rest);
-                            }
-                        });
+        cluster.timeline.after(
+                gone ? prng.between(NEXT_MIN, NEXT_MAX) : LOOK,
+                () -> {
+                    if (gone || over) {
+                        restart(rest);
+                    } else {
+                        startWhenGone(host, rest);
+                    }
+                });
     }
 
     /// Changes settings that a reload applies, in all files. Some nodes reload at once; the others read them at their
@@ -202,7 +200,7 @@ final class HostConfigFiles {
         WatchdogConfig.Membership membership =
                 letsAbsentNodesGo ? membership() : WatchdogConfig.Membership.FIXED;
         fixedMembership &= membership.equals(WatchdogConfig.Membership.FIXED);
-        for (SimHost host : cluster.hosts()) {
+        for (SimHost host : cluster.hosts) {
             int id = host.id();
             files.set(id, reloaded(files.get(id), patience, membership));
             if (host.life().isPresent() && prng.chance(Ratio.percent(70))) {
@@ -214,10 +212,8 @@ final class HostConfigFiles {
     private void reload(SimHost host, Duration patience, WatchdogConfig.Membership membership) {
         NodeSettings next = reloaded(inForce.get(host.id()), patience, membership);
         NodeSettings.Waits before = inForce.set(host.id(), next).waits();
-        cluster.trace()
-                .note(
-                        host,
-                        "reloads: patience %d s, %s".formatted(patience.toSeconds(), membership));
+        cluster.trace.note(
+                host, "reloads: patience %d s, %s".formatted(patience.toSeconds(), membership));
         changed(before);
         host.offer(new Event.ConfigReloaded(next.config()));
     }

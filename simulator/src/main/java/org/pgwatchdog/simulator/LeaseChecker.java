@@ -28,7 +28,7 @@ final class LeaseChecker {
     private boolean deadCount;
 
     LeaseChecker(SimCluster cluster) {
-        ClusterPlan plan = cluster.plan();
+        ClusterPlan plan = cluster.plan;
         this.cluster = cluster;
         boolean majoritiesMeet = !plan.halfVotes() || plan.nodes() % 2 == 1;
         this.sound =
@@ -47,11 +47,11 @@ final class LeaseChecker {
         }
         int leases = 0;
         int addresses = 0;
-        for (SimHost host : cluster.hosts()) {
+        for (SimHost host : cluster.hosts) {
             NodeLife life = host.life().orElse(null);
             if (life != null) {
                 leases += life.snapshot().leaseRemaining().isPresent() ? 1 : 0;
-            } else if (cluster.leftAddresses().holdsLease(host)) {
+            } else if (cluster.leftAddresses.holdsLease(host)) {
                 leases++;
             }
             addresses += answers(host) ? 1 : 0;
@@ -61,14 +61,14 @@ final class LeaseChecker {
             throw Violation.safety(
                     "the lease: " + hosts(this::holdsLease) + " hold it at once: " + leases());
         }
-        if (addresses > 1 && !cluster.agreedOverlap().permits(hosts(this::answers))) {
+        if (addresses > 1 && !cluster.agreedOverlap.permits(hosts(this::answers))) {
             throw Violation.safety("the address: " + hosts(this::answers) + " hold it at once");
         }
     }
 
     /// Each lease that is held, to compare with the promises of the other nodes.
     private String leases() {
-        return cluster.hosts().stream()
+        return cluster.hosts.stream()
                 .filter(host -> host.life().isPresent() && holdsLease(host))
                 .map(host -> {
                     ClusterSnapshot seen = host.life().orElseThrow().snapshot();
@@ -82,22 +82,22 @@ final class LeaseChecker {
     }
 
     private boolean isSound() {
-        return sound && cluster.configFiles().fixedMembership();
+        return sound && cluster.configFiles.fixedMembership();
     }
 
     private boolean holdsLease(SimHost host) {
         return host.life()
                 .map(NodeLife::holdsLease)
-                .orElseGet(() -> cluster.leftAddresses().holdsLease(host));
+                .orElseGet(() -> cluster.leftAddresses.holdsLease(host));
     }
 
     private boolean answers(SimHost host) {
-        return (deadCount || host.life().isPresent() || cluster.leftAddresses().isUnguarded(host))
-                && cluster.segment().holds(host);
+        return (deadCount || host.life().isPresent() || cluster.leftAddresses.isUnguarded(host))
+                && cluster.segment.holds(host);
     }
 
     private List<SimHost> hosts(Predicate<SimHost> which) {
-        return cluster.hosts().stream().filter(which).toList();
+        return cluster.hosts.stream().filter(which).toList();
     }
 
     /// Checks that the elected leader, whose snapshot is `after`, steps down when it hears of a leader with a higher

@@ -15,9 +15,9 @@ final class LeftAddresses {
     LeftAddresses(SimCluster cluster, Prng prng) {
         this.cluster = cluster;
         this.prng = prng;
-        this.notes = new long[cluster.plan().nodes()];
-        this.unguarded = new boolean[cluster.plan().nodes()];
-        this.late = new boolean[cluster.plan().nodes()];
+        this.notes = new long[cluster.plan.nodes()];
+        this.unguarded = new boolean[cluster.plan.nodes()];
+        this.late = new boolean[cluster.plan.nodes()];
     }
 
     /// A process leaves the address to the next one, until the end of its lease in virtual time.
@@ -46,18 +46,16 @@ final class LeftAddresses {
     boolean holdsLease(SimHost host) {
         return host.life().isEmpty()
                 && unguarded[host.id()]
-                && cluster.segment().holds(host)
-                && cluster.timeline().now() < notes[host.id()];
+                && cluster.segment.holds(host)
+                && cluster.timeline.now() < notes[host.id()];
     }
 
     /// The process of this host is dead: the kernel is late when it drops the address, once.
     void abandon(SimHost host) {
         if (!late[host.id()]) {
             late[host.id()] = true;
-            cluster.segment()
-                    .linger(
-                            host,
-                            prng.nanosBetween(Duration.ZERO, WatchdogConfig.Lease.KERNEL_LATE));
+            cluster.segment.linger(
+                    host, prng.nanosBetween(Duration.ZERO, WatchdogConfig.Lease.KERNEL_LATE));
         }
     }
 
@@ -65,9 +63,9 @@ final class LeftAddresses {
     ///
     /// @return how long the address may stay; zero if it was not left here, or is gone
     Duration find(SimHost host) {
-        long rest = notes[host.id()] - cluster.timeline().now();
+        long rest = notes[host.id()] - cluster.timeline.now();
         notes[host.id()] = 0;
-        boolean here = unguarded[host.id()] && cluster.segment().holds(host);
+        boolean here = unguarded[host.id()] && cluster.segment.holds(host);
         // The clock of a host may be 1 % slow.
         return here && rest > 0 ? Duration.ofNanos(rest - rest / 50) : Duration.ZERO;
     }

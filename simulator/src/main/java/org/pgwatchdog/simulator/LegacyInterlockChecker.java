@@ -72,7 +72,7 @@ final class LegacyInterlockChecker {
     /// Checks a change in a cluster without faults: it reached all nodes, and one node ran each command once, in order.
     void requireDone(String change, List<InterlockLock> commands) {
         List<Run> done = runs.getOrDefault(change, List.of());
-        for (LegacySimHost host : cluster.hosts()) {
+        for (LegacySimHost host : cluster.hosts) {
             if (!host.pool().hasChanged(change)) {
                 throw Violation.liveness(change + " is lost on n" + host.id());
             }
@@ -85,7 +85,7 @@ final class LegacyInterlockChecker {
 
     /// Checks that no node holds the interlock and no pool waits for a change.
     void requireRest() {
-        for (LegacySimHost host : cluster.hosts()) {
+        for (LegacySimHost host : cluster.hosts) {
             if (!host.pool().pending().isEmpty()) {
                 throw Violation.liveness(host + " still wants " + host.pool().pending().keySet());
             }

@@ -80,7 +80,7 @@ final class LegacySimHost extends Host<Core<LegacyEvent, LegacyEffect, LegacySna
         alarm = MonotonicTime.NEVER;
         newest.clear();
         masterSeen = cluster.now();
-        started(cluster.cores().make(config, cluster.now(), wall()));
+        started(cluster.cores.make(config, cluster.now(), wall()));
         detector =
                 new HeartbeatDetector(
                         LegacySimulation.KEEPALIVE,
@@ -103,13 +103,13 @@ final class LegacySimHost extends Host<Core<LegacyEvent, LegacyEffect, LegacySna
     void ended() {
         super.ended();
         cluster.segment.drop(this);
-        cluster.interlock().holds(this, false);
+        cluster.interlock.holds(this, false);
     }
 
     @Override
     void freeze() {
         super.freeze();
-        cluster.interlock().holds(this, false);
+        cluster.interlock.holds(this, false);
     }
 
     void thaw() {
@@ -145,7 +145,7 @@ final class LegacySimHost extends Host<Core<LegacyEvent, LegacyEffect, LegacySna
     }
 
     private void judge(LegacySnapshot now) {
-        cluster.interlock().holds(this, now.lockHolder());
+        cluster.interlock.holds(this, now.lockHolder());
         if (now.phase() == LegacyPhase.CANDIDATE
                 && lastPhase != LegacyPhase.CANDIDATE
                 && !isOldest(now)
@@ -196,11 +196,11 @@ final class LegacySimHost extends Host<Core<LegacyEvent, LegacyEffect, LegacySna
 
     private void perform(LegacyEffect effect) {
         switch (effect) {
-            case LegacyEffect.Ask ask -> cluster.network().ask(this, ask);
+            case LegacyEffect.Ask ask -> cluster.network.ask(this, ask);
             case LegacyEffect.Answer(var exchange, var answer) ->
-                    cluster.network().answer(exchange, Optional.of(answer));
+                    cluster.network.answer(exchange, Optional.of(answer));
             case LegacyEffect.Close(var exchange) ->
-                    cluster.network().answer(exchange, Optional.empty());
+                    cluster.network.answer(exchange, Optional.empty());
             case LegacyEffect.ShowStatus(var status) -> shown = status;
             case LegacyEffect.MemberReturned(var id) -> detector().forget(id);
             case LegacyEffect.WatchMember(var id, _) -> detector().add(id);
@@ -279,7 +279,7 @@ final class LegacySimHost extends Host<Core<LegacyEvent, LegacyEffect, LegacySna
             return;
         }
         if (running()) {
-            cluster.network().heartbeat(this);
+            cluster.network.heartbeat(this);
             for (LifecheckVerdict verdict : detector().check(cluster.now())) {
                 LifecheckStatus status =
                         switch (verdict) {

@@ -208,7 +208,7 @@ final class LegacySimNetwork {
                                 from.config().self().pgpoolPort(),
                                 from.wall(),
                                 from.shown()));
-        for (LegacySimHost to : cluster.hosts()) {
+        for (LegacySimHost to : cluster.hosts) {
             if (to != from && cuts.passes(from, to) && !prng.chance(heartbeatLoss)) {
                 cluster.after(latency(), () -> hear(from, to, datagram));
             }

@@ -95,7 +95,7 @@ final class LegacySimPool {
         String change = nameOf(operation.request());
         boolean isVoid = changed.contains(change);
         if (!wanted.commands().isEmpty()) {
-            cluster.interlock().ordered(host, change);
+            cluster.interlock.ordered(host, change);
         }
         Duration each = prng.between(LEAST_COMMAND, LONGEST_COMMAND);
         command(operation, wanted.commands(), isVoid, each);
@@ -121,7 +121,7 @@ final class LegacySimPool {
         }
         InterlockLock lock = commands.getFirst();
         if (!isVoid) {
-            cluster.interlock().begins(host, change, lock);
+            cluster.interlock.begins(host, change, lock);
         }
         host.soon(
                 each,

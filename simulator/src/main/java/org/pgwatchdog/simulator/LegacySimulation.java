@@ -55,14 +55,15 @@ public final class LegacySimulation {
     /// What the clocks of the hosts show when a run begins. Not zero, like a real uptime.
     private static final long UPTIME_NANOS = 1_000_000_000L;
 
+    final LegacyCore.Maker cores;
+    final List<LegacySimHost> hosts = new ArrayList<>();
+    final LegacySimNetwork network;
+    final SimSegment<LegacySimHost> segment;
+    final LegacyInterlockChecker interlock = new LegacyInterlockChecker(this);
+
     private final SimulationOptions options;
-    private final LegacyCore.Maker cores;
     private final Timeline timeline = new Timeline();
     private final Trace trace;
-    private final List<LegacySimHost> hosts = new ArrayList<>();
-    private final LegacySimNetwork network;
-    final SimSegment<LegacySimHost> segment;
-    private final LegacyInterlockChecker interlock = new LegacyInterlockChecker(this);
     private final LegacyTrouble trouble;
     private final Prng calm;
     private final Optional<PrintStream> out;
@@ -126,10 +127,6 @@ public final class LegacySimulation {
 
     // Methods for hosts, network and faults.
 
-    LegacyCore.Maker cores() {
-        return cores;
-    }
-
     /// The time on the hosts' clocks.
     MonotonicTime now() {
         return new MonotonicTime(timeline.now() + UPTIME_NANOS);
@@ -145,18 +142,6 @@ public final class LegacySimulation {
 
     long nextTicket() {
         return ++ticket;
-    }
-
-    LegacySimNetwork network() {
-        return network;
-    }
-
-    LegacyInterlockChecker interlock() {
-        return interlock;
-    }
-
-    List<LegacySimHost> hosts() {
-        return hosts;
     }
 
     LegacySimHost find(MemberIdentity identity) {

@@ -39,10 +39,10 @@ final class LegacyTrouble {
     }
 
     void begin() {
-        for (LegacySimHost host : cluster.hosts()) {
+        for (LegacySimHost host : cluster.hosts) {
             cluster.after(prng.between(Duration.ZERO, Duration.ofSeconds(3)), host::start);
         }
-        cluster.interlock().troubleUntil(cluster.now().plus(TRACES));
+        cluster.interlock.troubleUntil(cluster.now().plus(TRACES));
         cluster.after(Duration.ofSeconds(5), this::harm);
     }
 
@@ -50,9 +50,9 @@ final class LegacyTrouble {
     void end() {
         over = true;
         trace.note("all", "repaired");
-        cluster.interlock().troubleUntil(cluster.now().plus(TRACES));
-        cluster.network().heal();
-        for (LegacySimHost host : cluster.hosts()) {
+        cluster.interlock.troubleUntil(cluster.now().plus(TRACES));
+        cluster.network.heal();
+        for (LegacySimHost host : cluster.hosts) {
             host.thaw();
             host.start();
         }
@@ -62,23 +62,22 @@ final class LegacyTrouble {
         if (over) {
             return;
         }
-        LegacySimHost host = prng.pick(cluster.hosts());
+        LegacySimHost host = prng.pick(cluster.hosts);
         Duration howLong = prng.between(Duration.ofMillis(200), Duration.ofSeconds(14));
         int what = prng.below(harsh ? HARSH : BACKEND + 1);
         if (what != BACKEND) {
-            cluster.interlock()
-                    .troubleUntil(cluster.now().plus(howLong).plus(STOPPING).plus(TRACES));
+            cluster.interlock.troubleUntil(cluster.now().plus(howLong).plus(STOPPING).plus(TRACES));
         }
         switch (what) {
             case 0, 1 -> killed(host, howLong);
             case 2 -> stopped(host, howLong);
             case 3, 4 -> frozen(host, howLong);
             case 5 -> isolated(host, howLong);
-            case 6 -> cut(host, prng.pick(cluster.hosts()), howLong);
+            case 6 -> cut(host, prng.pick(cluster.hosts), howLong);
             case 7 -> {
                 trace.note("all", "heartbeats are lost");
-                cluster.network().lose(Ratio.percent(prng.between(10, 60)));
-                cluster.after(howLong, () -> cluster.network().lose(Ratio.NEVER));
+                cluster.network.lose(Ratio.percent(prng.between(10, 60)));
+                cluster.after(howLong, () -> cluster.network.lose(Ratio.NEVER));
             }
             case 8 -> {
                 trace.note(host, "is to hand over");
@@ -88,8 +87,8 @@ final class LegacyTrouble {
             case 10, 11 -> splitInTwo(howLong);
             case 12, 13 -> {
                 trace.note("all", "packets are slow");
-                cluster.network().delay(prng.between(Duration.ofMillis(100), SLOWEST));
-                cluster.after(howLong, () -> cluster.network().delay(Duration.ZERO));
+                cluster.network.delay(prng.between(Duration.ofMillis(100), SLOWEST));
+                cluster.after(howLong, () -> cluster.network.delay(Duration.ZERO));
             }
             case 14 -> {
                 LegacySimHost active = active();
@@ -106,12 +105,12 @@ final class LegacyTrouble {
     private LegacySimHost active() {
         return cluster.segment.holders().stream()
                 .findFirst()
-                .orElseGet(() -> prng.pick(cluster.hosts()));
+                .orElseGet(() -> prng.pick(cluster.hosts));
     }
 
     /// Kills all processes except one and restarts them at once.
     private void forget(LegacySimHost spared) {
-        for (LegacySimHost host : cluster.hosts()) {
+        for (LegacySimHost host : cluster.hosts) {
             if (host != spared) {
                 cluster.after(
                         prng.between(Duration.ZERO, Duration.ofSeconds(1)),
@@ -121,9 +120,9 @@ final class LegacyTrouble {
     }
 
     private void splitInTwo(Duration howLong) {
-        List<LegacySimHost> rest = new ArrayList<>(cluster.hosts());
+        List<LegacySimHost> rest = new ArrayList<>(cluster.hosts);
         List<LegacySimHost> apart = new ArrayList<>();
-        while (apart.size() < cluster.hosts().size() / 2) {
+        while (apart.size() < cluster.hosts.size() / 2) {
             LegacySimHost next = prng.pick(rest);
             rest.remove(next);
             apart.add(next);
@@ -135,7 +134,7 @@ final class LegacyTrouble {
     private void killed(LegacySimHost host, Duration howLong) {
         trace.note(host, "killed");
         host.kill();
-        cluster.network().died(host);
+        cluster.network.died(host);
         cluster.after(howLong, host::start);
     }
 
@@ -153,7 +152,7 @@ final class LegacyTrouble {
 
     private void isolated(LegacySimHost host, Duration howLong) {
         trace.note(host, "cut off");
-        cutFor(howLong, Cuts.between(List.of(host), cluster.hosts()));
+        cutFor(howLong, Cuts.between(List.of(host), cluster.hosts));
     }
 
     private void cut(LegacySimHost one, LegacySimHost other, Duration howLong) {
@@ -171,11 +170,11 @@ final class LegacyTrouble {
 
     /// Cuts the links, and heals the whole network after that time.
     private void cutFor(Duration howLong, List<Cuts.Link> links) {
-        cluster.network().cuts.cut(links);
+        cluster.network.cuts.cut(links);
         cluster.after(
                 howLong,
                 () -> {
-                    cluster.network().heal();
+                    cluster.network.heal();
                     trace.note("all", "healed");
                 });
     }

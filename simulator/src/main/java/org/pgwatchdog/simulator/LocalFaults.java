@@ -35,36 +35,36 @@ final class LocalFaults {
 
     void pullCable(SimHost host) {
         if (cablesOut.add(host.id())) {
-            cluster.trace().note(host, "cable out");
-            cluster.network().cuts.cut(Cuts.between(List.of(host), cluster.hosts()));
+            cluster.trace.note(host, "cable out");
+            cluster.network.cuts.cut(Cuts.between(List.of(host), cluster.hosts));
             reportNetwork(host);
         }
     }
 
     void plugCable(SimHost host) {
         if (cablesOut.remove(host.id())) {
-            cluster.trace().note(host, "cable back");
+            cluster.trace.note(host, "cable back");
             List<SimHost> plugged =
-                    cluster.hosts().stream()
+                    cluster.hosts.stream()
                             .filter(other -> !cablesOut.contains(other.id()))
                             .toList();
-            cluster.network().cuts.heal(Cuts.between(List.of(host), plugged));
+            cluster.network.cuts.heal(Cuts.between(List.of(host), plugged));
             reportNetwork(host);
         }
     }
 
     /// Removes the address without the daemon.
     void removeAddress(SimHost host) {
-        if (cluster.segment().holds(host)) {
-            cluster.trace().note(host, "the address vanishes");
-            cluster.segment().drop(host);
+        if (cluster.segment.holds(host)) {
+            cluster.trace.note(host, "the address vanishes");
+            cluster.segment.drop(host);
             reportNetwork(host);
         }
     }
 
     void killPool(SimHost host) {
         if (poolsDown.add(host.id())) {
-            cluster.trace().note(host, "pgpool dies");
+            cluster.trace.note(host, "pgpool dies");
             reportPool(host);
         }
     }
@@ -80,21 +80,21 @@ final class LocalFaults {
 
     void startPool(SimHost host) {
         if (poolsDown.remove(host.id())) {
-            cluster.trace().note(host, "pgpool is back");
+            cluster.trace.note(host, "pgpool is back");
             reportPool(host);
         }
     }
 
     void loseOutside(SimHost host) {
         if (cutOff.add(host.id())) {
-            cluster.trace().note(host, "nothing outside answers");
+            cluster.trace.note(host, "nothing outside answers");
             reportOutside(host);
         }
     }
 
     void regainOutside(SimHost host) {
         if (cutOff.remove(host.id())) {
-            cluster.trace().note(host, "the outside answers again");
+            cluster.trace.note(host, "the outside answers again");
             reportOutside(host);
         }
     }
@@ -113,7 +113,7 @@ final class LocalFaults {
     }
 
     void repairAll() {
-        for (SimHost host : cluster.hosts()) {
+        for (SimHost host : cluster.hosts) {
             plugCable(host);
             startPool(host);
             regainOutside(host);
@@ -128,18 +128,16 @@ final class LocalFaults {
         }
         Optional<SimHost> to =
                 prng.chance(Ratio.percent(50))
-                        ? Optional.of(prng.pick(cluster.hosts()))
+                        ? Optional.of(prng.pick(cluster.hosts))
                         : Optional.empty();
         long client = ++lastClient;
-        cluster.trace()
-                .note(
-                        leader,
-                        "asked to hand over to "
-                                + to.map(host -> "n" + host.id()).orElse("anyone"));
+        cluster.trace.note(
+                leader,
+                "asked to hand over to " + to.map(host -> "n" + host.id()).orElse("anyone"));
         life.askOperator(
                 client,
                 new Event.SwitchoverRequested(
-                        client, to.map(host -> life.config().nodes().get(host.id()).id())));
+                        client, to.map(host -> life.config.nodes().get(host.id()).id())));
     }
 
     /// Reports a node as dead before its deadtime is over, like a life check that is too fast.
@@ -160,18 +158,18 @@ final class LocalFaults {
             return;
         }
         long client = ++lastClient;
-        cluster.trace().note(host, pause ? "asked to pause" : "asked to resume");
+        cluster.trace.note(host, pause ? "asked to pause" : "asked to resume");
         life.askOperator(client, new Event.PauseRequested(client, pause));
     }
 
     /// Resumes all paused nodes, and repeats that until the end of the run.
     void resumeAll() {
-        for (SimHost host : cluster.hosts()) {
+        for (SimHost host : cluster.hosts) {
             if (host.isPaused()) {
                 pause(host, false);
             }
         }
-        cluster.timeline().after(RESUME_ROUND, this::resumeAll);
+        cluster.timeline.after(RESUME_ROUND, this::resumeAll);
     }
 
     private void reportNetwork(SimHost host) {
@@ -183,7 +181,7 @@ final class LocalFaults {
                                         ? NetworkCondition.NO_MONITORED_INTERFACE
                                         : NetworkCondition.USABLE,
                                 false,
-                                cluster.segment().holds(host)));
+                                cluster.segment.holds(host)));
     }
 
     private void reportPool(SimHost host) {
@@ -201,7 +199,7 @@ final class LocalFaults {
     /// Reports a change after a delay. The report contains the state at that moment, not the one at the time of the
     /// change.
     private void later(SimHost host, Supplier<Event> report) {
-        cluster.timeline()
-                .after(prng.between(NOTICED_MIN, NOTICED_MAX), () -> host.offer(report.get()));
+        cluster.timeline.after(
+                prng.between(NOTICED_MIN, NOTICED_MAX), () -> host.offer(report.get()));
     }
 }

@@ -31,7 +31,7 @@ final class Nemesis {
         this.prng = prng;
         this.faults = swarm(FaultKinds.of(profile), prng);
         this.takeovers =
-                profile == Profile.TAKEOVERS ? Optional.of(cluster.takeovers()) : Optional.empty();
+                profile == Profile.TAKEOVERS ? Optional.of(cluster.takeovers) : Optional.empty();
         this.gapMax = Duration.ofSeconds(prng.pick(List.of(5, 20, 60)));
     }
 
@@ -48,7 +48,7 @@ final class Nemesis {
     void begin() {
         takeovers.ifPresent(_ -> cluster.vipConduct(VipConduct.QUICK));
         if (!faults.isEmpty()) {
-            cluster.timeline().after(gap(), this::strike);
+            cluster.timeline.after(gap(), this::strike);
         }
     }
 
@@ -56,23 +56,23 @@ final class Nemesis {
     void end() {
         over = true;
         takeovers.ifPresent(Takeovers::end);
-        cluster.trace().note("", "--- the faults are over: " + FinalChecker.states(cluster));
+        cluster.trace.note("", "--- the faults are over: " + FinalChecker.states(cluster));
         cluster.restartByItself();
         cluster.vipConduct(VipConduct.PROMPT);
-        cluster.network().datagramFaults(SimNetwork.DatagramFaults.NONE);
-        cluster.network().cuts.healAll();
-        cluster.localFaults().repairAll();
-        cluster.databaseFaults().repairAll();
-        cluster.configFiles().end();
-        cluster.routes().spoil(false);
-        cluster.witnessStore().repairAll();
-        cluster.hosts().forEach(host -> cluster.votes(host).spoil(false));
-        for (SimHost host : cluster.hosts()) {
+        cluster.network.datagramFaults(SimNetwork.DatagramFaults.NONE);
+        cluster.network.cuts.healAll();
+        cluster.localFaults.repairAll();
+        cluster.databaseFaults.repairAll();
+        cluster.configFiles.end();
+        cluster.routes.spoil(false);
+        cluster.witnessStore.repairAll();
+        cluster.hosts.forEach(host -> cluster.votes(host).spoil(false));
+        for (SimHost host : cluster.hosts) {
             cluster.plugIn(host);
             cluster.thaw(host);
             cluster.start(host);
         }
-        cluster.localFaults().resumeAll();
+        cluster.localFaults.resumeAll();
     }
 
     private void strike() {
@@ -80,14 +80,14 @@ final class Nemesis {
             return;
         }
         if (takeovers.isPresent() && !takeovers.get().mayStrike()) {
-            cluster.timeline().after(GAP_MIN, this::strike);
+            cluster.timeline.after(GAP_MIN, this::strike);
             return;
         }
         Fault fault = prng.pick(faults);
         takeovers.ifPresent(watch -> watch.struck(fault));
         make(fault);
         takeovers.ifPresent(Takeovers::expectOnlyWhatCanBe);
-        cluster.timeline().after(gap(), this::strike);
+        cluster.timeline.after(gap(), this::strike);
     }
 
     private Duration gap() {
@@ -96,7 +96,7 @@ final class Nemesis {
 
     /// The duration of a fault: mostly around the deadtime, where decisions are made, sometimes much shorter or longer.
     private Duration length() {
-        Duration deadtime = cluster.plan().deadtime();
+        Duration deadtime = cluster.plan.deadtime();
         return switch (prng.below(4)) {
             case 0 -> prng.between(Duration.ofMillis(50), Duration.ofSeconds(2));
             case 1, 2 -> prng.between(Duration.ofSeconds(1), deadtime.multipliedBy(3));
@@ -108,7 +108,7 @@ final class Nemesis {
         switch (fault) {
             case CUT_MINORITY -> cut(minority());
             case CUT_LEADER -> leader().ifPresent(this::cutLeader);
-            case CUT_TO_PIECES -> cut(some((cluster.plan().nodes() + 1) / 2));
+            case CUT_TO_PIECES -> cut(some((cluster.plan.nodes() + 1) / 2));
             case CUT_PAIR -> cutPair(true);
             case CUT_ONE_WAY -> cutOneWay();
             case CUT_ONE_LINK -> cutPair(false);
@@ -121,12 +121,12 @@ final class Nemesis {
             case FREEZE -> freeze(any());
             case FREEZE_LEADER -> leader().ifPresent(this::freeze);
             case PULL_CABLE -> pullCable(any());
-            case REMOVE_ADDRESS -> leader().ifPresent(cluster.localFaults()::removeAddress);
+            case REMOVE_ADDRESS -> leader().ifPresent(cluster.localFaults::removeAddress);
             case KILL_POOL -> killPool(any());
             case KILL_LEADERS_POOL -> leader().ifPresent(this::killPool);
             case LOSE_OUTSIDE -> loseOutside(any());
             case LOSE_LEADERS_OUTSIDE -> leader().ifPresent(this::loseOutside);
-            case SWITCH_OVER -> leader().ifPresent(cluster.localFaults()::switchOver);
+            case SWITCH_OVER -> leader().ifPresent(cluster.localFaults::switchOver);
             case DISTURB_HAND_OVER -> disturbHandOver();
             case RESTART_LEADER -> leader().ifPresent(this::restart);
             case DISTURB_DATAGRAMS -> disturbDatagrams();
@@ -137,11 +137,11 @@ final class Nemesis {
             case BOUNCE -> bounce(any(), false);
             case BOUNCE_FORGETTING -> bounce(any(), true);
             case SPOIL_VOTES -> spoilVotes(any());
-            case RECONFIGURE -> cluster.configFiles().reconfigure();
+            case RECONFIGURE -> cluster.configFiles.reconfigure();
             case SPOIL_ROUTES -> spoilRoutes();
             case CUT_WITNESS, CUT_LEADER_AND_WITNESS, SPOIL_WITNESS, ERASE_WITNESS ->
                     strikeWitness(fault);
-            case RELOAD -> cluster.configFiles().reload();
+            case RELOAD -> cluster.configFiles.reload();
             case KILL_PRIMARY,
                     KILL_PRIMARY_AND_LEADER,
                     KILL_DATABASE,
@@ -153,7 +153,7 @@ final class Nemesis {
     }
 
     private void strikeWitness(Fault fault) {
-        SimWitnessStore store = cluster.witnessStore();
+        SimWitnessStore store = cluster.witnessStore;
         switch (fault) {
             case CUT_WITNESS -> some(prng.between(1, 2)).forEach(host -> later(store.cut(host)));
             case SPOIL_WITNESS -> later(store.spoil());
@@ -167,16 +167,16 @@ final class Nemesis {
     }
 
     private void strikeDatabases(Fault fault) {
-        DatabaseFaults databases = cluster.databaseFaults();
+        DatabaseFaults databases = cluster.databaseFaults;
         switch (fault) {
             case KILL_DATABASE -> reviveLater(databases.killAny());
             case LOSE_WAY_TO_PRIMARY ->
-                    later(databases.loseWay(List.of(leaderOrAny()), cluster.databases().primary()));
+                    later(databases.loseWay(List.of(leaderOrAny()), cluster.databases.primary()));
             case LOSE_WAYS_TO_PRIMARY ->
                     later(
                             databases.loseWay(
-                                    some(prng.between(1, cluster.plan().nodes())),
-                                    cluster.databases().primary()));
+                                    some(prng.between(1, cluster.plan.nodes())),
+                                    cluster.databases.primary()));
             case DETACH -> databases.detachAny();
             default -> {
                 reviveLater(databases.killPrimary());
@@ -190,15 +190,15 @@ final class Nemesis {
     }
 
     private void reviveLater(int database) {
-        later(() -> cluster.databases().revive(database));
+        later(() -> cluster.databases.revive(database));
     }
 
     private SimHost any() {
-        return prng.pick(cluster.hosts());
+        return prng.pick(cluster.hosts);
     }
 
     private Optional<SimHost> leader() {
-        return cluster.hosts().stream().filter(SimHost::leads).findFirst();
+        return cluster.hosts.stream().filter(SimHost::leads).findFirst();
     }
 
     private SimHost leaderOrAny() {
@@ -206,7 +206,7 @@ final class Nemesis {
     }
 
     private List<SimHost> some(int count) {
-        List<SimHost> rest = new ArrayList<>(cluster.hosts());
+        List<SimHost> rest = new ArrayList<>(cluster.hosts);
         while (rest.size() > count) {
             rest.remove(prng.below(rest.size()));
         }
@@ -214,7 +214,7 @@ final class Nemesis {
     }
 
     private List<SimHost> minority() {
-        return some(prng.below((cluster.plan().nodes() + 1) / 2));
+        return some(prng.below((cluster.plan.nodes() + 1) / 2));
     }
 
     private void cutLeader(SimHost leader) {
@@ -227,15 +227,15 @@ final class Nemesis {
 
     private void cutLeaderHastily(SimHost leader) {
         cut(List.of(leader));
-        for (SimHost other : cluster.hosts()) {
+        for (SimHost other : cluster.hosts) {
             if (other != leader) {
-                cluster.localFaults().declareDead(other, leader);
+                cluster.localFaults.declareDead(other, leader);
             }
         }
     }
 
     private void cut(List<SimHost> side) {
-        cutLinks(Cuts.between(side, cluster.hosts()), "cut off: " + side);
+        cutLinks(Cuts.between(side, cluster.hosts), "cut off: " + side);
     }
 
     private void cutPair(boolean bothWays) {
@@ -256,7 +256,7 @@ final class Nemesis {
         SimHost victim = leaderOrAny();
         boolean mute = prng.chance(Ratio.percent(50));
         List<Link> links = new ArrayList<>();
-        for (SimHost other : cluster.hosts()) {
+        for (SimHost other : cluster.hosts) {
             if (other != victim) {
                 links.add(
                         mute
@@ -271,11 +271,11 @@ final class Nemesis {
         if (links.isEmpty()) {
             return;
         }
-        cluster.trace().note("", text);
-        cluster.network().cuts.cut(links);
+        cluster.trace.note("", text);
+        cluster.network.cuts.cut(links);
         later(() -> {
-            cluster.trace().note("", "healed, was " + text);
-            cluster.network().cuts.heal(links);
+            cluster.trace.note("", "healed, was " + text);
+            cluster.network.cuts.heal(links);
         });
     }
 
@@ -329,14 +329,14 @@ final class Nemesis {
     }
 
     private void pullCable(SimHost host) {
-        cluster.localFaults().pullCable(host);
-        later(() -> cluster.localFaults().plugCable(host));
+        cluster.localFaults.pullCable(host);
+        later(() -> cluster.localFaults.plugCable(host));
     }
 
     /// Whether votes may be deleted now. Not during a pause: promises then last for minutes, but a voter that has lost
     /// its votes refuses to vote only for the length of a lease (docs/safety.md).
     private boolean mayForget() {
-        return cluster.hosts().stream().noneMatch(SimHost::isPaused);
+        return cluster.hosts.stream().noneMatch(SimHost::isPaused);
     }
 
     private void loseVotes(SimHost host) {
@@ -361,24 +361,24 @@ final class Nemesis {
     }
 
     private void spoilRoutes() {
-        cluster.routes().spoil(true);
-        later(() -> cluster.routes().spoil(false));
+        cluster.routes.spoil(true);
+        later(() -> cluster.routes.spoil(false));
     }
 
     private void pauseCluster() {
         SimHost host = any();
-        cluster.localFaults().pause(host, true);
-        later(() -> cluster.localFaults().pause(any(), false));
+        cluster.localFaults.pause(host, true);
+        later(() -> cluster.localFaults.pause(any(), false));
     }
 
     private void killPool(SimHost host) {
-        cluster.localFaults().killPool(host);
-        later(() -> cluster.localFaults().startPool(host));
+        cluster.localFaults.killPool(host);
+        later(() -> cluster.localFaults.startPool(host));
     }
 
     private void loseOutside(SimHost host) {
-        cluster.localFaults().loseOutside(host);
-        later(() -> cluster.localFaults().regainOutside(host));
+        cluster.localFaults.loseOutside(host);
+        later(() -> cluster.localFaults.regainOutside(host));
     }
 
     private void disturbDatagrams() {
@@ -387,9 +387,9 @@ final class Nemesis {
                         Ratio.percent(prng.between(0, 80)),
                         Ratio.percent(prng.between(0, 30)),
                         Ratio.percent(prng.between(0, 50)));
-        cluster.trace().note("", "datagrams: " + worse);
-        cluster.network().datagramFaults(worse);
-        later(() -> cluster.network().datagramFaults(SimNetwork.DatagramFaults.NONE));
+        cluster.trace.note("", "datagrams: " + worse);
+        cluster.network.datagramFaults(worse);
+        later(() -> cluster.network.datagramFaults(SimNetwork.DatagramFaults.NONE));
     }
 
     private void spoilAddress() {
@@ -399,7 +399,7 @@ final class Nemesis {
                         Duration.ofSeconds(prng.between(1, 9)),
                         Ratio.percent(prng.between(0, 60)),
                         Ratio.percent(prng.between(0, 40)));
-        cluster.trace().note("", "operations on the address: " + worse);
+        cluster.trace.note("", "operations on the address: " + worse);
         cluster.vipConduct(worse);
         later(() -> cluster.vipConduct(VipConduct.PROMPT));
     }
@@ -410,13 +410,12 @@ final class Nemesis {
     }
 
     private void unlessOver(Duration delay, Runnable action) {
-        cluster.timeline()
-                .after(
-                        delay,
-                        () -> {
-                            if (!over) {
-                                action.run();
-                            }
-                        });
+        cluster.timeline.after(
+                delay,
+                () -> {
+                    if (!over) {
+                        action.run();
+                    }
+                });
     }
 }

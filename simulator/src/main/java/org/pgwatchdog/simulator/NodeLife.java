@@ -31,18 +31,24 @@ final class NodeLife {
     /// Time limit for the answer to an operator's command.
     private static final Duration ANSWER_MAX = Duration.ofSeconds(60);
 
+    final SimHost host;
+
+    /// The settings that the process read when it started.
+    final NodeSettings settings;
+
+    final WatchdogConfig config;
+    final Prng prng;
+    final SimMesh mesh;
+    final RouteKeeper routes;
+    final SimEscalation escalation;
+    final SimHeartbeats heartbeats;
+
+    /// The bridge; empty in runs without databases.
+    final Optional<SimBridge> bridge;
+
     private final SimCluster cluster;
-    private final SimHost host;
-    private final NodeSettings settings;
-    private final WatchdogConfig config;
-    private final Prng prng;
     private final Core<Event, Effect, ClusterSnapshot> core;
-    private final SimMesh mesh;
-    private final RouteKeeper routes;
-    private final SimEscalation escalation;
-    private final SimHeartbeats heartbeats;
     private final StepChecker checker;
-    private final Optional<SimBridge> bridge;
     private final Deque<Event> inbox = new ArrayDeque<>();
     private final TreeSet<Long> owedAnswers = new TreeSet<>();
     private final long originNanos;
@@ -64,9 +70,9 @@ final class NodeLife {
         this.config = settings.config();
         this.prng = prng;
         this.originNanos = prng.chance(Ratio.percent(20)) ? 0 : prng.below(ORIGIN_SPAN_NANOS);
-        this.startedNanos = cluster.timeline().now();
+        this.startedNanos = cluster.timeline.now();
         int firstCommandId = 0x40000000 + prng.below(0x3fffffff);
-        this.ratePpm = cluster.plan().ratesPpm().get(host.id());
+        this.ratePpm = cluster.plan.ratesPpm().get(host.id());
         this.core = core(cluster, host, config, firstCommandId);
         this.mesh = new SimMesh(this, cluster, firstCommandId);
         this.routes = new RouteKeeper(this, cluster);
@@ -74,7 +80,7 @@ final class NodeLife {
         this.heartbeats = new SimHeartbeats(this, cluster);
         this.checker = new StepChecker(host, config.nodes().size());
         this.bridge =
-                cluster.plan().databases()
+                cluster.plan.databases()
                         ? Optional.of(new SimBridge(this, cluster))
                         : Optional.empty();
         this.snapshot = core.snapshot(now());
@@ -84,52 +90,14 @@ final class NodeLife {
     private static Core<Event, Effect, ClusterSnapshot> core(
             SimCluster cluster, SimHost host, WatchdogConfig config, int firstCommandId) {
         VoterMemory memory = cluster.votes(host).memory();
-        return cluster.plan().isNative(host.id())
+        return cluster.plan.isNative(host.id())
                 ? new NativeCore(Core.real(config, firstCommandId, memory))
-                : cluster.coreMaker().make(config, firstCommandId, memory);
-    }
-
-    SimHost host() {
-        return host;
+                : cluster.coreMaker.make(config, firstCommandId, memory);
     }
 
     /// When the process started, in virtual time.
     long started() {
         return startedNanos;
-    }
-
-    /// The settings that the process read when it started.
-    NodeSettings settings() {
-        return settings;
-    }
-
-    WatchdogConfig config() {
-        return config;
-    }
-
-    Prng prng() {
-        return prng;
-    }
-
-    SimMesh mesh() {
-        return mesh;
-    }
-
-    SimHeartbeats heartbeats() {
-        return heartbeats;
-    }
-
-    RouteKeeper routes() {
-        return routes;
-    }
-
-    SimEscalation escalation() {
-        return escalation;
-    }
-
-    /// The bridge; empty in runs without databases.
-    Optional<SimBridge> bridge() {
-        return bridge;
     }
 
     /// The core's snapshot after its last step.
@@ -139,7 +107,7 @@ final class NodeLife {
 
     /// The time on the node's own clock.
     MonotonicTime now() {
-        long passed = cluster.timeline().now() - startedNanos;
+        long passed = cluster.timeline.now() - startedNanos;
         return new MonotonicTime(originNanos + passed + part(passed, ratePpm));
     }
 
@@ -187,18 +155,17 @@ final class NodeLife {
     /// Runs an action in this process at a moment of virtual time. If the process is frozen then, the action runs
     /// later; if it has ended, never.
     void at(long due, Runnable action) {
-        cluster.timeline()
-                .at(
-                        due,
-                        () -> {
+        cluster.timeline.at(
+                due,
+                () -> {
+                    if (!over) {
+                        host.receive(() -> {
                             if (!over) {
-                                host.receive(() -> {
-                                    if (!over) {
-                                        action.run();
-                                    }
-                                });
+                                action.run();
                             }
                         });
+                    }
+                });
     }
 
     boolean isStopping() {
@@ -219,7 +186,7 @@ final class NodeLife {
     void askOperator(long client, Event command) {
         owedAnswers.add(client);
         offer(command);
-        cluster.timeline().after(ANSWER_MAX, () -> requireAnswer(client));
+        cluster.timeline.after(ANSWER_MAX, () -> requireAnswer(client));
     }
 
     private void requireAnswer(long client) {
@@ -243,11 +210,11 @@ final class NodeLife {
     private void leave(MonotonicTime until) {
         boolean works = !prng.chance(cluster.vipConduct().fails());
         at(
-                cluster.timeline().now()
+                cluster.timeline.now()
                         + prng.nanosBetween(Duration.ofMillis(1), Duration.ofMillis(30)),
                 () -> {
                     if (works) {
-                        cluster.leftAddresses().leave(host, earliest(until));
+                        cluster.leftAddresses.leave(host, earliest(until));
                     }
                     offer(new Event.VipLeft(works, "simulated"));
                 });
@@ -274,7 +241,7 @@ final class NodeLife {
         }
         if (!turnIsComing) {
             turnIsComing = true;
-            cluster.timeline().after(turnDelayNanos(), () -> host.receive(this::turn));
+            cluster.timeline.after(turnDelayNanos(), () -> host.receive(this::turn));
         }
     }
 
@@ -289,7 +256,7 @@ final class NodeLife {
         if (over) {
             return;
         }
-        if (wakeAt <= cluster.timeline().now()) {
+        if (wakeAt <= cluster.timeline.now()) {
             deadlineReached();
         }
         Event event = over ? null : inbox.poll();
@@ -298,7 +265,7 @@ final class NodeLife {
         }
         turnIsComing = !inbox.isEmpty() && !over;
         if (turnIsComing) {
-            cluster.timeline().after(turnDelayNanos(), () -> host.receive(this::turn));
+            cluster.timeline.after(turnDelayNanos(), () -> host.receive(this::turn));
         }
     }
 
@@ -309,7 +276,7 @@ final class NodeLife {
         mesh.abandon();
         escalation.abandon();
         bridge.ifPresent(SimBridge::abandon);
-        cluster.databaseChecker().dismissed(this);
+        cluster.databaseChecker.dismissed(this);
     }
 
     private void step(Event event) {
@@ -327,11 +294,11 @@ final class NodeLife {
         snapshotNanos = now.nanos();
         rememberQuestion(event);
         heartbeats.coreKnows(after);
-        cluster.trace().step(host, event, before, after, effects);
+        cluster.trace.step(host, event, before, after, effects);
         checker.check(now, event, before, after, effects);
-        cluster.databaseChecker().happened(this, event);
-        cluster.leaseChecker().stepped(host, event, after);
-        cluster.agreedOverlap().stepped(this, event, after, effects);
+        cluster.databaseChecker.happened(this, event);
+        cluster.leaseChecker.stepped(host, event, after);
+        cluster.agreedOverlap.stepped(this, event, after, effects);
         for (Effect effect : effects) {
             carryOut(effect);
         }
@@ -344,7 +311,7 @@ final class NodeLife {
             wakeAt = Long.MAX_VALUE;
             return;
         }
-        long due = Math.max(cluster.timeline().now(), virtual(deadline));
+        long due = Math.max(cluster.timeline.now(), virtual(deadline));
         wakeAt = due + prng.nanosBetween(NetworkTimes.WAKE_LATE_MIN, NetworkTimes.WAKE_LATE_MAX);
     }
 
@@ -382,7 +349,7 @@ final class NodeLife {
             case Effect.Send(var to, var id, var message) -> {
                 requireStored(to, id, message);
                 if (message instanceof PeerMessage.FailoverStart(var operation)) {
-                    operation.ifPresent(it -> cluster.databaseChecker().announced(this, it));
+                    operation.ifPresent(it -> cluster.databaseChecker.announced(this, it));
                 }
                 mesh.send(to, id, message);
             }
@@ -397,8 +364,8 @@ final class NodeLife {
             case Effect.PrepareVip(long ticket) -> escalation.prepare(ticket);
             case Effect.LeaveVip(var until, _) -> leave(until);
             case Effect.PersistVote(var record) -> cluster.votes(host).write(this, record);
-            case Effect.ReadWitness(long ticket) -> cluster.witnessStore().read(this, ticket);
-            case Effect.WriteWitness write -> cluster.witnessStore().write(this, write);
+            case Effect.ReadWitness(long ticket) -> cluster.witnessStore.read(this, ticket);
+            case Effect.WriteWitness write -> cluster.witnessStore.write(this, write);
             case Effect.Halt(String reason) -> cluster.halted(this, reason);
             case Effect.ControlReply(long client, _, _) -> answerOperator(client);
             case Effect.SyncBackends(var statuses) -> bridge.ifPresent(it -> it.sync(statuses));
@@ -412,13 +379,10 @@ final class NodeLife {
                     bridge.ifPresent(SimBridge::resubmit);
             case Effect.YieldVip _ -> routes.endChanges();
             case Effect.PermitPrimary(var backends, var until) ->
-                    cluster.primaries()
-                            .permit(
-                                    host,
-                                    backends,
-                                    until.isNever() ? Long.MAX_VALUE : virtual(until));
-            case Effect.EndPrimary(int backend, _) -> cluster.primaries().end(this, backend);
-            case Effect.ResumePrimary(int backend) -> cluster.primaries().resume(host, backend);
+                    cluster.primaries.permit(
+                            host, backends, until.isNever() ? Long.MAX_VALUE : virtual(until));
+            case Effect.EndPrimary(int backend, _) -> cluster.primaries.end(this, backend);
+            case Effect.ResumePrimary(int backend) -> cluster.primaries.resume(host, backend);
             case Effect.Reply _,
                     Effect.RunClusterCommand _,
                     Effect.RecoveryMode _,

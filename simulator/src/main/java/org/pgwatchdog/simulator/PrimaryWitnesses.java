@@ -41,14 +41,14 @@ final class PrimaryWitnesses {
         if (!anyPromotion || witnesses.contains(leader)) {
             return true;
         }
-        boolean ledAllAlong = !cluster.plan().leased() && ledAt(leader, promotedAt);
+        boolean ledAllAlong = !cluster.plan.leased() && ledAt(leader, promotedAt);
         return !ledAllAlong && following(leader).stream().anyMatch(witnesses::contains);
     }
 
     /// Records that a process begins or ends to lead.
     void leads(NodeLife life, boolean now) {
         if (now) {
-            leadingSince.put(life, cluster.timeline().now());
+            leadingSince.put(life, cluster.timeline.now());
         } else {
             leadingSince.remove(life);
         }
@@ -62,13 +62,13 @@ final class PrimaryWitnesses {
     /// Whether two leaders may work on the same event: without leases, if a database was promoted since the command
     /// began.
     boolean areTooLate(long begun) {
-        return !cluster.plan().leased() && anyPromotion && promotedAt >= begun;
+        return !cluster.plan.leased() && anyPromotion && promotedAt >= begun;
     }
 
     /// Records a new primary and the processes that know it.
     void promoted(List<NodeLife> present) {
         anyPromotion = true;
-        promotedAt = cluster.timeline().now();
+        promotedAt = cluster.timeline.now();
         abandoned = false;
         witnesses.clear();
         witnesses.addAll(present);
@@ -76,8 +76,8 @@ final class PrimaryWitnesses {
 
     /// Handles a leader's new backend status.
     void wrote(NodeLife life, BackendStatuses book) {
-        if (isBacked(life) || !life.config().failover().whenQuorumExists()) {
-            int primary = cluster.databases().primary();
+        if (isBacked(life) || !life.config.failover().whenQuorumExists()) {
+            int primary = cluster.databases.primary();
             abandoned = book.states().get(primary) == BackendState.DOWN;
         }
     }
@@ -88,8 +88,8 @@ final class PrimaryWitnesses {
     /// ever heard of the primary, because their status is then the newer one. With leases, the status of a leader
     /// without a quorum is not kept.
     void copied(NodeLife life, BackendStatuses book) {
-        boolean names = book.primaryNodeId() == cluster.databases().primary();
-        if (!cluster.plan().leased()) {
+        boolean names = book.primaryNodeId() == cluster.databases.primary();
+        if (!cluster.plan.leased()) {
             var _ = names ? witnesses.add(life) : witnesses.remove(life);
             return;
         }
@@ -102,7 +102,7 @@ final class PrimaryWitnesses {
     }
 
     private Optional<NodeLife> leaderOf(NodeLife life) {
-        return life.snapshot().leader().flatMap(id -> cluster.hosts().get(id.value()).life());
+        return life.snapshot().leader().flatMap(id -> cluster.hosts.get(id.value()).life());
     }
 
     private static boolean isBacked(NodeLife leader) {
@@ -115,13 +115,13 @@ final class PrimaryWitnesses {
 
     /// The leader and all processes that follow it and can receive its packets.
     List<NodeLife> following(NodeLife leader) {
-        NodeId id = NodeId.of(leader.host().id());
+        NodeId id = NodeId.of(leader.host.id());
         List<NodeLife> lives = new ArrayList<>(List.of(leader));
-        for (SimHost host : cluster.hosts()) {
+        for (SimHost host : cluster.hosts) {
             host.life()
                     .filter(life -> life != leader)
                     .filter(life -> life.snapshot().leader().filter(id::equals).isPresent())
-                    .filter(_ -> cluster.network().passes(leader.host(), host))
+                    .filter(_ -> cluster.network.passes(leader.host, host))
                     .ifPresent(lives::add);
         }
         return lives;

@@ -41,8 +41,8 @@ final class RouteKeeper {
     RouteKeeper(NodeLife life, SimCluster cluster) {
         this.life = life;
         this.cluster = cluster;
-        this.routes = cluster.routes();
-        this.prng = life.prng();
+        this.routes = cluster.routes;
+        this.prng = life.prng;
         this.judge = routes.newJudge();
         this.changedAgain = new ArrayList<>(Collections.nCopies(routes.tables(), 0));
     }
@@ -58,7 +58,7 @@ final class RouteKeeper {
     }
 
     private long now() {
-        return cluster.timeline().now();
+        return cluster.timeline.now();
     }
 
     private boolean isPermitted() {
@@ -102,7 +102,7 @@ final class RouteKeeper {
 
     private boolean leadsAny() {
         for (int table = 0; table < routes.tables(); table++) {
-            if (routes.leads(table, life.host())) {
+            if (routes.leads(table, life.host)) {
                 return true;
             }
         }
@@ -157,17 +157,16 @@ final class RouteKeeper {
                 limit,
                 answer -> {
                     int changes = change.changes() + (answer == SimRoutes.Answer.REFUSED ? 0 : 1);
-                    if (answer == SimRoutes.Answer.DONE || routes.leads(table, life.host())) {
+                    if (answer == SimRoutes.Answer.DONE || routes.leads(table, life.host)) {
                         then.accept(changes);
                         return;
                     }
                     RouteChange next =
                             new RouteChange(
                                     change.hold(), change.deadline(), change.tries() + 1, changes);
-                    cluster.timeline()
-                            .after(
-                                    prng.nanosBetween(PAUSE_MIN, PAUSE_MAX),
-                                    () -> life.host().receive(() -> tell(table, next, then)));
+                    cluster.timeline.after(
+                            prng.nanosBetween(PAUSE_MIN, PAUSE_MAX),
+                            () -> life.host.receive(() -> tell(table, next, then)));
                 });
     }
 
@@ -194,7 +193,7 @@ final class RouteKeeper {
                         Duration.ofNanos(now),
                         hold,
                         isSettled(),
-                        life.host().id(),
+                        life.host.id(),
                         routes.look(),
                         changedAgain);
         List<Integer> wrong = judge.judge(look);

@@ -43,9 +43,9 @@ final class SimBridge {
     SimBridge(NodeLife life, SimCluster cluster) {
         this.life = life;
         this.cluster = cluster;
-        this.pool = cluster.pool(life.host());
+        this.pool = cluster.pool(life.host);
         this.commands = new FailoverCommands(life, cluster);
-        this.prng = life.prng();
+        this.prng = life.prng;
     }
 
     void begin() {
@@ -54,7 +54,7 @@ final class SimBridge {
     }
 
     void abandon() {
-        commands.abandon(life.host().powered());
+        commands.abandon(life.host.powered());
     }
 
     boolean isBusy() {
@@ -70,7 +70,7 @@ final class SimBridge {
 
     private void sleep() {
         Duration pause = prng.between(CHECK_MIN, CHECK_MAX);
-        life.at(cluster.timeline().now() + pause.toNanos(), this::check);
+        life.at(cluster.timeline.now() + pause.toNanos(), this::check);
     }
 
     private void check() {
@@ -86,9 +86,9 @@ final class SimBridge {
     }
 
     private void check(int database) {
-        long now = cluster.timeline().now();
-        if (cluster.databases().reaches(life.host(), database)
-                && cluster.primaries().answers(life.host(), database)) {
+        long now = cluster.timeline.now();
+        if (cluster.databases.reaches(life.host, database)
+                && cluster.primaries.answers(life.host, database)) {
             if (quarantined.remove(database)) {
                 report();
             }
@@ -100,11 +100,11 @@ final class SimBridge {
 
     /// Corrects the primary if the leader has taken over an outdated backend status.
     private void findPrimary() {
-        int primary = cluster.databases().primary();
+        int primary = cluster.databases.primary();
         boolean changed =
                 pool.book().primaryNodeId() != primary
                         && !pool.isDown(primary)
-                        && cluster.databases().reaches(life.host(), primary);
+                        && cluster.databases.reaches(life.host, primary);
         if (changed) {
             pool.primary(primary);
             report();
@@ -118,22 +118,22 @@ final class SimBridge {
     private void submit(FailoverRequest request) {
         long ticket = ++lastTicket;
         asked.put(ticket, request);
-        cluster.databaseChecker().requested(life.host(), request);
+        cluster.databaseChecker.requested(life.host, request);
         life.offer(new Event.FailoverWanted(ticket, request, "simulated"));
-        cluster.timeline().after(ANSWER_MAX, () -> requireAnswer(ticket));
+        cluster.timeline.after(ANSWER_MAX, () -> requireAnswer(ticket));
     }
 
     private void requireAnswer(long ticket) {
         if (!life.isCurrent() || !asked.containsKey(ticket)) {
             return;
         }
-        if (life.host().frozen() || life.isStopping()) {
-            cluster.timeline().after(ANSWER_MAX, () -> requireAnswer(ticket));
+        if (life.host.frozen() || life.isStopping()) {
+            cluster.timeline.after(ANSWER_MAX, () -> requireAnswer(ticket));
             return;
         }
         throw Violation.liveness(
                 "n%d has not answered %s for %d s"
-                        .formatted(life.host().id(), asked.get(ticket), ANSWER_MAX.toSeconds()));
+                        .formatted(life.host.id(), asked.get(ticket), ANSWER_MAX.toSeconds()));
     }
 
     // Effects of the core.
@@ -141,7 +141,7 @@ final class SimBridge {
     void answered(long ticket, FailoverResult result) {
         FailoverRequest request = asked.remove(ticket);
         if (request == null) {
-            throw Violation.safety(life.host() + " answers wish " + ticket + " unasked");
+            throw Violation.safety(life.host + " answers wish " + ticket + " unasked");
         }
         boolean alone =
                 result == FailoverResult.NO_QUORUM || result == FailoverResult.CONSENSUS_MAY_FAIL;
@@ -153,34 +153,34 @@ final class SimBridge {
 
     void roleChanged(PoolRole now, Optional<BackendStatuses> known) {
         if (now == role || (now != PoolRole.ALONE && role != PoolRole.ALONE)) {
-            throw Violation.safety(life.host() + " goes from " + role + " to " + now);
+            throw Violation.safety(life.host + " goes from " + role + " to " + now);
         }
         role = now;
-        cluster.databaseChecker().witnesses().leads(life, now == PoolRole.LEADER);
+        cluster.databaseChecker.witnesses().leads(life, now == PoolRole.LEADER);
         if (role == PoolRole.LEADER) {
             known.ifPresent(pool::take);
             report();
         } else {
             commands.dismiss();
-            cluster.databaseChecker().dismissed(life);
+            cluster.databaseChecker.dismissed(life);
         }
         resubmit();
     }
 
     void sync(BackendStatuses statuses) {
         if (role == PoolRole.ALONE) {
-            throw Violation.safety(life.host() + " copies a book as " + role);
+            throw Violation.safety(life.host + " copies a book as " + role);
         }
         pool.take(statuses);
-        cluster.databaseChecker().witnesses().copied(life, statuses);
+        cluster.databaseChecker.witnesses().copied(life, statuses);
         report();
     }
 
     void run(FailoverOperation operation, Optional<Duration> resume) {
         if (role != PoolRole.LEADER) {
-            throw Violation.safety(life.host() + " begins " + operation + " as " + role);
+            throw Violation.safety(life.host + " begins " + operation + " as " + role);
         }
-        cluster.databaseChecker().decided(life, operation, resume.isPresent());
+        cluster.databaseChecker.decided(life, operation, resume.isPresent());
         commands.run(operation, resume);
     }
 

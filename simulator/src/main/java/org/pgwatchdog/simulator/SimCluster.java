@@ -30,40 +30,44 @@ final class SimCluster {
                     .plus(SimEscalation.COMMAND_TIMEOUT.multipliedBy(2))
                     .plusSeconds(5);
 
-    private final ClusterPlan plan;
-    private final Core.Maker coreMaker;
+    final ClusterPlan plan;
+    final Core.Maker coreMaker;
+    final Timeline timeline;
+    final Trace trace;
+    final List<SimHost> hosts;
+    final SimNetwork network;
+    final SimSegment<SimHost> segment;
+    final LocalFaults localFaults;
+    final HostConfigFiles configFiles;
+    final WallClocks wallClocks;
+    final SimRoutes routes;
+    final SimDatabases databases;
+    final DatabaseFaults databaseFaults;
+    final DatabaseChecker databaseChecker;
+    final AgreedOverlap agreedOverlap;
+    final LeaseChecker leaseChecker;
+    final Takeovers takeovers;
+    final FirstAddress firstAddress;
+
+    /// One codec for all nodes: it only caches the digest that all receivers of a heartbeat compare with.
+    final HeartbeatCodec heartbeatCodec;
+
+    final LeftAddresses leftAddresses;
+    final SimPrimaries primaries;
+    final SimWitnessStore witnessStore;
+
     private final Prng guardPrng;
     private final List<Boolean> overlapping;
     private final Seed seed;
-    private final Timeline timeline;
-    private final Trace trace;
-    private final List<SimHost> hosts;
-    private final SimNetwork network;
-    private final SimSegment<SimHost> segment;
-    private final LocalFaults localFaults;
-    private final HostConfigFiles configFiles;
-    private final WallClocks wallClocks;
-    private final SimRoutes routes;
     private final AddressChecker addressChecker;
-    private final SimDatabases databases;
     private final List<SimPool> pools;
-    private final DatabaseFaults databaseFaults;
-    private final DatabaseChecker databaseChecker;
     private final List<SimVoteStore> votes;
-    private final AgreedOverlap agreedOverlap;
-    private final LeaseChecker leaseChecker;
-    private final Takeovers takeovers;
-    private final FirstAddress firstAddress;
-    private final HeartbeatCodec heartbeatCodec;
-    private final LeftAddresses leftAddresses;
 
     private final boolean[] booting;
 
     /// How long a process that is being restarted stays away.
     private final @Nullable Duration[] aways;
 
-    private final SimPrimaries primaries;
-    private final SimWitnessStore witnessStore;
     private VipConduct vipConduct = VipConduct.PROMPT;
     private boolean restartsByItself;
     private boolean votesWereLost;
@@ -124,26 +128,6 @@ final class SimCluster {
                 .toList();
     }
 
-    ClusterPlan plan() {
-        return plan;
-    }
-
-    Core.Maker coreMaker() {
-        return coreMaker;
-    }
-
-    Timeline timeline() {
-        return timeline;
-    }
-
-    Trace trace() {
-        return trace;
-    }
-
-    List<SimHost> hosts() {
-        return hosts;
-    }
-
     SimHost host(int id) {
         return hosts.get(id);
     }
@@ -153,36 +137,8 @@ final class SimCluster {
         return hosts.stream().filter(other -> other != host && network.joined(host, other)).count();
     }
 
-    SimNetwork network() {
-        return network;
-    }
-
-    SimSegment<SimHost> segment() {
-        return segment;
-    }
-
-    LocalFaults localFaults() {
-        return localFaults;
-    }
-
-    HostConfigFiles configFiles() {
-        return configFiles;
-    }
-
-    SimDatabases databases() {
-        return databases;
-    }
-
     private void promoted(int database) {
         primaries.promoted(database);
-    }
-
-    SimPrimaries primaries() {
-        return primaries;
-    }
-
-    SimWitnessStore witnessStore() {
-        return witnessStore;
     }
 
     SimPool pool(SimHost host) {
@@ -191,31 +147,6 @@ final class SimCluster {
 
     SimVoteStore votes(SimHost host) {
         return votes.get(host.id());
-    }
-
-    AgreedOverlap agreedOverlap() {
-        return agreedOverlap;
-    }
-
-    LeftAddresses leftAddresses() {
-        return leftAddresses;
-    }
-
-    LeaseChecker leaseChecker() {
-        return leaseChecker;
-    }
-
-    /// One codec for all nodes: it only caches the digest that all receivers of a heartbeat compare with.
-    HeartbeatCodec heartbeatCodec() {
-        return heartbeatCodec;
-    }
-
-    Takeovers takeovers() {
-        return takeovers;
-    }
-
-    FirstAddress firstAddress() {
-        return firstAddress;
     }
 
     /// Whether a node's votes were deleted during this run.
@@ -230,14 +161,6 @@ final class SimCluster {
         leftAddresses.forget(host);
     }
 
-    DatabaseFaults databaseFaults() {
-        return databaseFaults;
-    }
-
-    DatabaseChecker databaseChecker() {
-        return databaseChecker;
-    }
-
     Duration longestOverlap() {
         return addressChecker.longestOverlap();
     }
@@ -248,14 +171,6 @@ final class SimCluster {
 
     void vipConduct(VipConduct conduct) {
         vipConduct = conduct;
-    }
-
-    SimRoutes routes() {
-        return routes;
-    }
-
-    WallClocks wallClocks() {
-        return wallClocks;
     }
 
     /// Restarts every process that ends from now on.
@@ -412,7 +327,7 @@ final class SimCluster {
         if (!life.isCurrent()) {
             return;
         }
-        SimHost host = life.host();
+        SimHost host = life.host;
         boolean justThawed = timeline.now() - host.thawedAt() < STOP_MAX.toNanos();
         if (host.frozen() || justThawed) {
             timeline.after(STOP_MAX, () -> requireStopped(life));
@@ -424,17 +339,17 @@ final class SimCluster {
 
     /// Handles the end of a process that the core has ordered after an orderly stop.
     void halted(NodeLife life, String reason) {
-        SimHost host = life.host();
+        SimHost host = life.host;
         if (!life.isStopping()) {
             throw Violation.safety(host + " halts though nobody asked: " + reason);
         }
         boolean left = leftAddresses.isUnguarded(host);
-        if (segment.holds(host) && !left && !life.escalation().releasing()) {
+        if (segment.holds(host) && !left && !life.escalation.releasing()) {
             throw Violation.safety(host + " halts and still holds the address");
         }
         trace.note(host, "ended" + mark(host));
         primaries.stopped(host);
-        life.mesh().closeAll();
+        life.mesh.closeAll();
         host.ended();
         network.processEnded(host);
         if (left) {

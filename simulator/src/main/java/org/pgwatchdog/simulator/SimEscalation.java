@@ -38,11 +38,11 @@ final class SimEscalation {
     SimEscalation(NodeLife life, SimCluster cluster) {
         this.life = life;
         this.cluster = cluster;
-        this.host = life.host();
-        this.segment = cluster.segment();
-        this.timeline = cluster.timeline();
-        this.prng = life.prng();
-        this.routes = life.routes();
+        this.host = life.host;
+        this.segment = cluster.segment;
+        this.timeline = cluster.timeline;
+        this.prng = life.prng;
+        this.routes = life.routes;
     }
 
     void raise(long ticket) {
@@ -188,7 +188,7 @@ final class SimEscalation {
             segment.drop(host);
         }
         if (succeeded) {
-            cluster.leftAddresses().taken(host);
+            cluster.leftAddresses.taken(host);
         }
         beginNext();
         order.ended().accept(succeeded, detail);

@@ -40,27 +40,27 @@ final class SimHeartbeats {
     SimHeartbeats(NodeLife life, SimCluster cluster) {
         this.life = life;
         this.cluster = cluster;
-        this.codec = cluster.heartbeatCodec();
-        this.remotes = life.config().remotes();
+        this.codec = cluster.heartbeatCodec;
+        this.remotes = life.config.remotes();
         this.detector =
                 new HeartbeatDetector(
-                        life.settings().keepalive(),
-                        life.settings().deadtime(),
+                        life.settings.keepalive(),
+                        life.settings.deadtime(),
                         remotes.stream().map(NodeAddress::id).toList(),
                         life.now());
-        this.times = new SendTimes(life.now(), cluster.wallClocks().micros(life.host()));
-        this.habits = cluster.wallClocks().habits(life.host());
-        this.checker = new HearingChecker(life.host(), cluster.timeline(), life.settings());
+        this.times = new SendTimes(life.now(), cluster.wallClocks.micros(life.host));
+        this.habits = cluster.wallClocks.habits(life.host);
+        this.checker = new HearingChecker(life.host, cluster.timeline, life.settings);
     }
 
     void begin() {
-        cluster.timeline().after(wakeLateNanos(), this::sendAll);
+        cluster.timeline.after(wakeLateNanos(), this::sendAll);
         sleep();
     }
 
     /// Schedules an action of the process. A frozen process therefore neither sends nor evaluates.
     private void repeat(Duration period, Runnable action) {
-        life.at(cluster.timeline().now() + period.toNanos() + wakeLateNanos(), action);
+        life.at(cluster.timeline.now() + period.toNanos() + wakeLateNanos(), action);
     }
 
     private void sendAll() {
@@ -70,8 +70,8 @@ final class SimHeartbeats {
         long wall = sendMicros();
         Heartbeat heartbeat =
                 new Heartbeat(
-                        life.host().address(),
-                        life.config().localAddress().pgpoolPort(),
+                        life.host.address(),
+                        life.config.localAddress().pgpoolPort(),
                         wall / 1_000_000,
                         (int) (wall % 1_000_000));
         Heartbeat heard =
@@ -79,13 +79,12 @@ final class SimHeartbeats {
         begun = true;
         for (NodeAddress remote : remotes) {
             SimHost to = cluster.host(remote.id().value());
-            cluster.network()
-                    .datagram(
-                            life.host(),
-                            to,
-                            () -> to.life().ifPresent(other -> other.heartbeats().hear(heard)));
+            cluster.network.datagram(
+                    life.host,
+                    to,
+                    () -> to.life().ifPresent(other -> other.heartbeats.hear(heard)));
         }
-        repeat(life.settings().keepalive(), this::sendAll);
+        repeat(life.settings.keepalive(), this::sendAll);
     }
 
     private void hear(Heartbeat heartbeat) {
@@ -110,7 +109,7 @@ final class SimHeartbeats {
         boolean stale = detector.observe(now, peer, sent) == HeartbeatDetector.Reception.STALE;
         if (stale && asksBack() && detector.wantsProof(now, peer)) {
             SimHost asked = cluster.host(peer.value());
-            cluster.wallClocks().speak(life.host(), asked, answers -> answered(peer, now, answers));
+            cluster.wallClocks.speak(life.host, asked, answers -> answered(peer, now, answers));
         }
     }
 
@@ -126,7 +125,7 @@ final class SimHeartbeats {
     }
 
     private boolean asksBack() {
-        return habits.asksBack() && cluster.wallClocks().areSet();
+        return habits.asksBack() && cluster.wallClocks.areSet();
     }
 
     /// Records a packet from a peer on its connection, which also proves that the peer is alive.
@@ -198,18 +197,16 @@ final class SimHeartbeats {
     }
 
     private void requireSilence(NodeId node) {
-        if (cluster.wallClocks().areSet() && !cluster.plan().isNative(life.host().id())) {
+        if (cluster.wallClocks.areSet() && !cluster.plan.isNative(life.host.id())) {
             checker.dead(node);
         }
     }
 
     private long sendMicros() {
-        return habits.steadyTimes()
-                ? times.next(life.now())
-                : cluster.wallClocks().micros(life.host());
+        return habits.steadyTimes() ? times.next(life.now()) : cluster.wallClocks.micros(life.host);
     }
 
     private long wakeLateNanos() {
-        return life.prng().nanosBetween(Duration.ZERO, WAKE_LATE_MAX);
+        return life.prng.nanosBetween(Duration.ZERO, WAKE_LATE_MAX);
     }
 }

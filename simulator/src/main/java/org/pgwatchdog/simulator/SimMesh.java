@@ -38,9 +38,9 @@ final class SimMesh {
     SimMesh(NodeLife life, SimCluster cluster, long process) {
         this.life = life;
         this.cluster = cluster;
-        this.codec = new PeerMessageCodec(cluster.plan().authentication());
+        this.codec = new PeerMessageCodec(cluster.plan.authentication());
         this.messageCache = new MessageCache(codec);
-        this.clock = new SimHybridClock(life.host(), cluster.wallClocks());
+        this.clock = new SimHybridClock(life.host, cluster.wallClocks);
         this.places = new PeerNews.Places(process);
     }
 
@@ -49,24 +49,23 @@ final class SimMesh {
             return;
         }
         ConnectAttempt attempt =
-                cluster.network()
-                        .connect(
-                                life.host(),
-                                cluster.host(to.value()),
-                                new ConnectAttempt.Caller() {
-                                    @Override
-                                    public void opened(SimEndpoint endpoint) {
-                                        attempts.remove(to);
-                                        outbound.put(to, new Link(endpoint, LinkSide.OUTBOUND, to));
-                                        life.offer(new Event.LinkOpened(to));
-                                    }
+                cluster.network.connect(
+                        life.host,
+                        cluster.host(to.value()),
+                        new ConnectAttempt.Caller() {
+                            @Override
+                            public void opened(SimEndpoint endpoint) {
+                                attempts.remove(to);
+                                outbound.put(to, new Link(endpoint, LinkSide.OUTBOUND, to));
+                                life.offer(new Event.LinkOpened(to));
+                            }
 
-                                    @Override
-                                    public void failed(boolean refused, String reason) {
-                                        attempts.remove(to);
-                                        life.offer(new Event.ConnectFailed(to, refused, reason));
-                                    }
-                                });
+                            @Override
+                            public void failed(boolean refused, String reason) {
+                                attempts.remove(to);
+                                life.offer(new Event.ConnectFailed(to, refused, reason));
+                            }
+                        });
         attempts.put(to, attempt);
     }
 
@@ -100,7 +99,7 @@ final class SimMesh {
 
     /// Closes all connections at the orderly end of the process. Written data is still sent.
     void closeAll() {
-        life.config().remotes().forEach(node -> disconnect(node.id()));
+        life.config.remotes().forEach(node -> disconnect(node.id()));
         unidentified.forEach(Link::close);
         unidentified.clear();
     }
@@ -144,7 +143,7 @@ final class SimMesh {
             return;
         }
         String source = link.endpoint.remoteHost().address();
-        switch (PeerAdmission.decide(life.config(), source, info, codec.isAuthentic(packet))) {
+        switch (PeerAdmission.decide(life.config, source, info, codec.isAuthentic(packet))) {
             case PeerAdmission.Admit(NodeId peer) -> {
                 unidentified.remove(link);
                 link.peer = peer;
@@ -202,12 +201,12 @@ final class SimMesh {
                 // stamp.
                 PeerAside whole = places.next(message).map(aside::placed).orElse(aside);
                 byte[] bytes = PacketStream.write(codec.encode(commandId, message, whole));
-                cluster.trace().packet(Trace.fingerprint(bytes, PeerPacketDecoder.HEADER_LENGTH));
+                cluster.trace.packet(Trace.fingerprint(bytes, PeerPacketDecoder.HEADER_LENGTH));
                 endpoint.write(bytes);
             } else {
                 SimPacket packet =
                         messageCache.packet(commandId, message).placed(places.next(message));
-                cluster.trace().packet(packet.fingerprint());
+                cluster.trace.packet(packet.fingerprint());
                 endpoint.write(packet);
             }
         }

@@ -87,7 +87,7 @@ final class SimNetwork {
         far.attach(new SimStream(far, near));
         streams.add(near.outgoing());
         streams.add(far.outgoing());
-        to.receive(() -> to.life().ifPresent(life -> life.mesh().accepted(far)));
+        to.receive(() -> to.life().ifPresent(life -> life.mesh.accepted(far)));
         // Data from the accepting side must not arrive before its answer.
         long answered = far.outgoing().arrivalNotBefore(timeline.now() + latencyNanos());
         timeline.at(answered, () -> attempt.open(near));

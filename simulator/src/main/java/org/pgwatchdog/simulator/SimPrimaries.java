@@ -50,9 +50,9 @@ final class SimPrimaries {
     }
 
     void begin() {
-        on = cluster.hosts().size() >= SimDatabases.COUNT || cluster.witnessStore().isOn();
-        if (cluster.witnessStore().isOn()) {
-            cluster.databases().keepOnly(cluster.hosts().size());
+        on = cluster.hosts.size() >= SimDatabases.COUNT || cluster.witnessStore.isOn();
+        if (cluster.witnessStore.isOn()) {
+            cluster.databases.keepOnly(cluster.hosts.size());
         }
         primary[0] = true;
         timeline[0] = lastTimeline;
@@ -66,20 +66,19 @@ final class SimPrimaries {
 
     /// Whether a health check on this host gets an answer, apart from what [SimDatabases#reaches] says.
     boolean answers(SimHost host, int database) {
-        if (!on || database >= cluster.hosts().size()) {
+        if (!on || database >= cluster.hosts.size()) {
             return true;
         }
         SimHost home = cluster.host(database);
         boolean suspended =
-                primary[database]
-                        && cluster.timeline().now() - until[database] > PATIENCE.toNanos();
-        return !suspended && (home == host || cluster.network().passesBothWays(host, home));
+                primary[database] && cluster.timeline.now() - until[database] > PATIENCE.toNanos();
+        return !suspended && (home == host || cluster.network.passesBothWays(host, home));
     }
 
     private boolean writes(int database) {
         return primary[database]
-                && cluster.databases().isAlive(database)
-                && cluster.timeline().now() < until[database];
+                && cluster.databases.isAlive(database)
+                && cluster.timeline.now() < until[database];
     }
 
     /// Runs after every event.
@@ -100,7 +99,7 @@ final class SimPrimaries {
                                     .toList()
                             + " accept writes at once");
         }
-        if (cluster.witnessStore().isOn()) {
+        if (cluster.witnessStore.isOn()) {
             requireLatestWriter();
         }
     }
@@ -124,14 +123,14 @@ final class SimPrimaries {
     List<String> complaints() {
         List<String> complaints = new ArrayList<>();
         for (int database = 0; on && database < SimDatabases.COUNT; database++) {
-            boolean right = database == cluster.databases().primary();
+            boolean right = database == cluster.databases.primary();
             if (right && !writes(database)) {
                 complaints.add(
                         "db"
                                 + database
                                 + " is the primary, and "
                                 + (primary[database] ? "may not write" : "does not know it"));
-            } else if (!right && primary[database] && cluster.databases().isAlive(database)) {
+            } else if (!right && primary[database] && cluster.databases.isAlive(database)) {
                 complaints.add("db" + database + " is a second primary");
             }
         }
@@ -153,7 +152,7 @@ final class SimPrimaries {
 
     void powerLost(SimHost host) {
         if (hasDatabase(host)) {
-            cluster.databases().kill(host.id());
+            cluster.databases.kill(host.id());
             hold(host.id());
             until[host.id()] = 0;
         }
@@ -161,7 +160,7 @@ final class SimPrimaries {
 
     void powerBack(SimHost host) {
         if (hasDatabase(host)) {
-            cluster.databases().revive(host.id());
+            cluster.databases.revive(host.id());
         }
     }
 
@@ -169,8 +168,8 @@ final class SimPrimaries {
 
     /// A process starts. It knows its databases before it hears of any other node.
     void started(NodeLife life) {
-        if (hasDatabase(life.host())) {
-            life.offer(seen(life.host().id()));
+        if (hasDatabase(life.host)) {
+            life.offer(seen(life.host.id()));
         }
     }
 
@@ -186,7 +185,7 @@ final class SimPrimaries {
         if (!hasDatabase(host)) {
             return;
         }
-        cluster.timeline().after(prng.between(ACT_MIN, ACT_MAX), () -> host.offer(seen(host.id())));
+        cluster.timeline.after(prng.between(ACT_MIN, ACT_MAX), () -> host.offer(seen(host.id())));
     }
 
     private void hold(int database) {
@@ -217,39 +216,37 @@ final class SimPrimaries {
     }
 
     void end(NodeLife life, int database) {
-        if (!hasDatabase(life.host())) {
+        if (!hasDatabase(life.host)) {
             return;
         }
         boolean works = !prng.chance(FAILS);
-        cluster.timeline()
-                .after(
-                        prng.between(ACT_MIN, ACT_MAX),
-                        () -> {
-                            if (works && life.host().powered()) {
-                                hold(database);
-                                life.offer(seen(database));
-                            }
-                            life.offer(new Event.PrimaryEnded(database, works, "simulated"));
-                        });
+        cluster.timeline.after(
+                prng.between(ACT_MIN, ACT_MAX),
+                () -> {
+                    if (works && life.host.powered()) {
+                        hold(database);
+                        life.offer(seen(database));
+                    }
+                    life.offer(new Event.PrimaryEnded(database, works, "simulated"));
+                });
     }
 
     void resume(SimHost host, int database) {
         if (!hasDatabase(host)) {
             return;
         }
-        if (database != cluster.databases().primary()) {
+        if (database != cluster.databases.primary()) {
             throw Violation.safety(
                     "db%d is to be the primary again, but db%d was promoted after it"
-                            .formatted(database, cluster.databases().primary()));
+                            .formatted(database, cluster.databases.primary()));
         }
-        cluster.timeline()
-                .after(
-                        prng.between(ACT_MIN, ACT_MAX),
-                        () -> {
-                            if (held[database] > 0 && cluster.databases().isAlive(database)) {
-                                cluster.trace().note("db" + database, "is the primary again");
-                                promoted(database);
-                            }
-                        });
+        cluster.timeline.after(
+                prng.between(ACT_MIN, ACT_MAX),
+                () -> {
+                    if (held[database] > 0 && cluster.databases.isAlive(database)) {
+                        cluster.trace.note("db" + database, "is the primary again");
+                        promoted(database);
+                    }
+                });
     }
 }

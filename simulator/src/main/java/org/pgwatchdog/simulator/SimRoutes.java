@@ -87,9 +87,9 @@ final class SimRoutes {
     /// Begins or ends a phase in which calls are slow or refused and answers get lost.
     void spoil(boolean bad) {
         spoilt = bad;
-        fairSince = cluster.timeline().now();
+        fairSince = cluster.timeline.now();
         if (on) {
-            cluster.trace().note("", bad ? "the API is in trouble" : "the API works again");
+            cluster.trace.note("", bad ? "the API is in trouble" : "the API works again");
         }
     }
 
@@ -107,7 +107,7 @@ final class SimRoutes {
     /// @param limit how long the caller waits for the answer, in nanoseconds
     void change(NodeLife caller, int table, long limit, Consumer<Answer> answer) {
         requireLease(caller);
-        SimHost host = caller.host();
+        SimHost host = caller.host;
         if (spoilt && prng.chance(Ratio.percent(20))) {
             answerAfter(host, prng.nanosBetween(FASTEST, SLOWEST), limit, Answer.REFUSED, answer);
             return;
@@ -115,33 +115,33 @@ final class SimRoutes {
         boolean late = spoilt && prng.chance(Ratio.percent(50));
         boolean lost = spoilt && prng.chance(Ratio.percent(30));
         long takes = prng.nanosBetween(FASTEST, late ? LATE_MAX : SLOWEST);
-        cluster.timeline().after(takes, () -> carryOut(host, table));
+        cluster.timeline.after(takes, () -> carryOut(host, table));
         answerAfter(host, lost ? Long.MAX_VALUE : takes, limit, Answer.DONE, answer);
     }
 
     private void answerAfter(
             SimHost host, long takes, long limit, Answer outcome, Consumer<Answer> answer) {
         Answer heard = takes <= limit ? outcome : Answer.NONE;
-        cluster.timeline()
-                .after(Math.min(takes, limit), () -> host.receive(() -> answer.accept(heard)));
+        cluster.timeline.after(
+                Math.min(takes, limit), () -> host.receive(() -> answer.accept(heard)));
     }
 
     private void carryOut(SimHost host, int table) {
-        if (!cluster.segment().holds(host)) {
+        if (!cluster.segment.holds(host)) {
             staleChanges++;
-            cluster.trace().note(host, "a late call takes table " + table);
+            cluster.trace.note(host, "a late call takes table " + table);
         }
         leadsTo[table] = host.id();
     }
 
     private static boolean holdsAddress(SimHost host) {
-        return host.life().map(life -> life.routes().isSettled()).orElse(false);
+        return host.life().map(life -> life.routes.isSettled()).orElse(false);
     }
 
     private static void requireLease(NodeLife caller) {
-        if (caller.config().lease().isPresent() && !caller.holdsLease()) {
+        if (caller.config.lease().isPresent() && !caller.holdsLease()) {
             throw Violation.safety(
-                    "n%d changes a route though its lease is over".formatted(caller.host().id()));
+                    "n%d changes a route though its lease is over".formatted(caller.host.id()));
         }
     }
 
@@ -155,7 +155,7 @@ final class SimRoutes {
         if (!on) {
             return;
         }
-        long now = cluster.timeline().now();
+        long now = cluster.timeline.now();
         SimHost holder = settledHolder();
         for (int table = 0; table < leadsTo.length; table++) {
             if (holder == null || spoilt || leads(table, holder)) {
@@ -181,7 +181,7 @@ final class SimRoutes {
     /// The only node that has raised the address, knows that it leads, and may repair; null if there is none.
     private @Nullable SimHost settledHolder() {
         SimHost found = null;
-        for (SimHost host : cluster.hosts()) {
+        for (SimHost host : cluster.hosts) {
             if (host.running() && holdsAddress(host)) {
                 if (found != null) {
                     return null;

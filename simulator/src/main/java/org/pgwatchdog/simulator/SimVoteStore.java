@@ -63,19 +63,17 @@ final class SimVoteStore {
         Duration takes = prng.between(FASTEST, spoilt ? SPOILT_SLOWEST : SLOWEST);
         boolean fails = spoilt && prng.chance(Ratio.percent(20));
         boolean doneWithoutProcess = prng.chance(Ratio.percent(50));
-        long done = Math.max(lastDone, cluster.timeline().now() + takes.toNanos());
+        long done = Math.max(lastDone, cluster.timeline.now() + takes.toNanos());
         lastDone = done;
-        cluster.timeline()
-                .at(
-                        done,
-                        () -> {
-                            if (!fails && (life.isCurrent() || doneWithoutProcess)) {
-                                keep(wanted);
-                            }
-                            host.receive(() ->
-                                    life.offer(
-                                            new Event.VotePersisted(wanted, !fails, "simulated")));
-                        });
+        cluster.timeline.at(
+                done,
+                () -> {
+                    if (!fails && (life.isCurrent() || doneWithoutProcess)) {
+                        keep(wanted);
+                    }
+                    host.receive(
+                            () -> life.offer(new Event.VotePersisted(wanted, !fails, "simulated")));
+                });
     }
 
     private void keep(VoteRecord next) {

@@ -35,13 +35,13 @@ final class SimWitnessStore {
     SimWitnessStore(SimCluster cluster, Prng prng) {
         this.cluster = cluster;
         this.prng = prng;
-        this.cuts = new int[cluster.plan().nodes()];
+        this.cuts = new int[cluster.plan.nodes()];
         this.promisedUntil = new long[cuts.length];
     }
 
     /// Whether the cluster has one.
     boolean isOn() {
-        return cluster.plan().configs().getFirst().membership().witnessStore();
+        return cluster.plan.configs().getFirst().membership().witnessStore();
     }
 
     /// Whether the store can stand in for the other node of this host.
@@ -52,7 +52,7 @@ final class SimWitnessStore {
     /// Whether a promise of the store to this host has held within that time.
     boolean hasBacked(SimHost host, Duration within) {
         long until = promisedUntil[host.id()];
-        return until > 0 && cluster.timeline().now() - within.toNanos() <= until;
+        return until > 0 && cluster.timeline.now() - within.toNanos() <= until;
     }
 
     WitnessRecord record() {
@@ -65,10 +65,10 @@ final class SimWitnessStore {
     ///
     /// @return the repair
     Runnable cut(SimHost host) {
-        cluster.trace().note(host, "loses the witness store");
+        cluster.trace.note(host, "loses the witness store");
         cuts[host.id()]++;
         return () -> {
-            cluster.trace().note(host, "may reach the witness store again");
+            cluster.trace.note(host, "may reach the witness store again");
             cuts[host.id()]--;
         };
     }
@@ -77,7 +77,7 @@ final class SimWitnessStore {
     ///
     /// @return the repair
     Runnable spoil() {
-        cluster.trace().note("", "the witness store is slow and unreliable");
+        cluster.trace.note("", "the witness store is slow and unreliable");
         spoilt++;
         return () -> spoilt--;
     }
@@ -85,8 +85,8 @@ final class SimWitnessStore {
     /// Deletes the record. Not while a write from before the record was created may still arrive, which would create it
     /// anew as it was then.
     void forget() {
-        if (cluster.timeline().now() > lastLateWrite) {
-            cluster.trace().note("", "the witness store loses its record");
+        if (cluster.timeline.now() > lastLateWrite) {
+            cluster.trace.note("", "the witness store loses its record");
             before = entry;
             entry = Entry.NONE;
         }
@@ -111,7 +111,7 @@ final class SimWitnessStore {
     void write(NodeLife life, Effect.WriteWitness write) {
         long way = way();
         if (write.version().equals(WitnessRecord.NO_VERSION)) {
-            lastLateWrite = Math.max(lastLateWrite, cluster.timeline().now() + way);
+            lastLateWrite = Math.max(lastLateWrite, cluster.timeline.now() + way);
         }
         request(
                 life,
@@ -125,8 +125,7 @@ final class SimWitnessStore {
                     entry = new Entry("v" + ++writes, write.record());
                     Duration promise = write.record().vote().promise();
                     if (promise.isPositive()) {
-                        promisedUntil[life.host().id()] =
-                                cluster.timeline().now() + promise.toNanos();
+                        promisedUntil[life.host.id()] = cluster.timeline.now() + promise.toNanos();
                     }
                     return new Event.WitnessAnswered(
                             write.ticket(), true, entry.version(), entry.record());
@@ -140,25 +139,24 @@ final class SimWitnessStore {
 
     private void request(NodeLife life, long ticket, long way, Supplier<Event> work) {
         Event failure = new Event.WitnessFailed(ticket, "simulated");
-        if (!isReachedBy(life.host()) || misbehaves()) {
+        if (!isReachedBy(life.host) || misbehaves()) {
             if (prng.chance(Ratio.percent(50))) {
                 answer(life, failure);
             }
             return;
         }
-        cluster.timeline()
-                .after(
-                        way,
-                        () -> {
-                            Event result = work.get();
-                            if (isReachedBy(life.host())) {
-                                answer(life, misbehaves() ? failure : result);
-                            }
-                        });
+        cluster.timeline.after(
+                way,
+                () -> {
+                    Event result = work.get();
+                    if (isReachedBy(life.host)) {
+                        answer(life, misbehaves() ? failure : result);
+                    }
+                });
     }
 
     private void answer(NodeLife life, Event event) {
-        life.at(cluster.timeline().now() + way(), () -> life.offer(event));
+        life.at(cluster.timeline.now() + way(), () -> life.offer(event));
     }
 
     private boolean misbehaves() {

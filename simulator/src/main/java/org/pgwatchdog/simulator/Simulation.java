@@ -76,7 +76,7 @@ public final class Simulation {
     ///
     /// @param repairedWithin the time limit for a repair
     public Simulation judgedBy(RouteJudge.Maker judges, Duration repairedWithin) {
-        return arranged(cluster -> cluster.routes().judgedBy(judges, repairedWithin));
+        return arranged(cluster -> cluster.routes.judgedBy(judges, repairedWithin));
     }
 
     /// Changes the simulated world before the run begins.
@@ -120,31 +120,31 @@ public final class Simulation {
 
     private void arrange(SimCluster cluster) {
         if (options.profile() == Profile.CLOCK_STEPS) {
-            cluster.wallClocks().stampPackets();
-            cluster.wallClocks().begin(WallClocks.STEP_MAX);
+            cluster.wallClocks.stampPackets();
+            cluster.wallClocks.begin(WallClocks.STEP_MAX);
         }
         if (options.profile() == Profile.LATE_WRITES) {
-            cluster.routes().begin();
+            cluster.routes.begin();
         }
         if (options.profile() == Profile.LOST_GUARDS) {
             cluster.guardsDieToo();
         }
         if (options.profile().has(Trait.FENCING)) {
-            cluster.primaries().begin();
+            cluster.primaries.begin();
         }
         if (options.profile() == Profile.NEW_CLUSTERS) {
-            cluster.firstAddress().begin();
+            cluster.firstAddress.begin();
         }
         arrangement.accept(cluster);
     }
 
     private void play(SimCluster cluster, Nemesis nemesis, Prng prng) {
-        Timeline timeline = cluster.timeline();
-        for (SimHost host : cluster.hosts()) {
+        Timeline timeline = cluster.timeline;
+        for (SimHost host : cluster.hosts) {
             timeline.after(prng.between(Duration.ZERO, startSpread()), () -> cluster.start(host));
         }
-        if (cluster.plan().databases()) {
-            cluster.databaseFaults().begin();
+        if (cluster.plan.databases()) {
+            cluster.databaseFaults.begin();
         }
         nemesis.begin();
         cluster.runUntil(options.duration().toNanos());
@@ -152,8 +152,8 @@ public final class Simulation {
         StabilisationBound bound = StabilisationBound.of(cluster);
         cluster.runUntil(timeline.now() + bound.total().toNanos());
         requireSettled(cluster, "not settled " + bound.total().toSeconds() + " s after the faults");
-        if (cluster.plan().databases()) {
-            cluster.databaseFaults().requireReplacement();
+        if (cluster.plan.databases()) {
+            cluster.databaseFaults.requireReplacement();
             requireSettled(cluster, "not settled after the failover");
         }
         String states = FinalChecker.states(cluster);
@@ -176,7 +176,7 @@ public final class Simulation {
     }
 
     private void printOptions(PrintStream out, SimCluster cluster, Nemesis nemesis) {
-        ClusterPlan plan = cluster.plan();
+        ClusterPlan plan = cluster.plan;
         StabilisationBound bound = StabilisationBound.of(cluster);
         row(out, "nodes", options.nodes());
         row(out, "seed", options.seed());

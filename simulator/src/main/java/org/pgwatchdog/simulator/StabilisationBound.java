@@ -17,8 +17,8 @@ record StabilisationBound(List<Term> terms) {
 
     /// The time limit for the configurations that are now in force.
     static StabilisationBound of(SimCluster cluster) {
-        ClusterPlan plan = cluster.plan();
-        NodeSettings.Waits waits = cluster.configFiles().slowest();
+        ClusterPlan plan = cluster.plan;
+        NodeSettings.Waits waits = cluster.configFiles.slowest();
         List<Term> terms = new ArrayList<>();
         // A process that was down when the faults ended must start, and releases the address first.
         terms.add(new Term("restart", SimCluster.RESTART_AFTER.plus(SimCluster.BOOT_MAX)));
@@ -50,13 +50,13 @@ record StabilisationBound(List<Term> terms) {
                         waits.patience()
                                 .plus(SimEscalation.COMMAND_TIMEOUT)
                                 .plus(VipConduct.PROMPT.slowest())));
-        if (cluster.routes().isOn()) {
+        if (cluster.routes.isOn()) {
             // The last change of a former leader may take effect late, and the next check repairs
             // it.
             terms.add(
                     new Term(
                             "late change",
-                            SimRoutes.LATE_MAX.plus(cluster.routes().repairedWithin())));
+                            SimRoutes.LATE_MAX.plus(cluster.routes.repairedWithin())));
         }
         if (plan.databases()) {
             terms.addAll(databaseTerms());

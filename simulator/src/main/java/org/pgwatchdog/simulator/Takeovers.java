@@ -29,10 +29,10 @@ final class Takeovers {
     /// which TCP may delay for a long time after a cut.
     boolean mayStrike() {
         return fault == null
-                && cluster.localFaults().isQuiet()
-                && !cluster.network().cuts.any()
-                && !cluster.network().anythingHeldBack()
-                && cluster.hosts().stream().allMatch(Takeovers::reachesAll)
+                && cluster.localFaults.isQuiet()
+                && !cluster.network.cuts.any()
+                && !cluster.network.anythingHeldBack()
+                && cluster.hosts.stream().allMatch(Takeovers::reachesAll)
                 && FinalChecker.complaints(cluster).isEmpty();
     }
 
@@ -44,12 +44,12 @@ final class Takeovers {
 
     /// Records a fault that now hits the holder of the address.
     void struck(Fault what) {
-        if (cluster.hosts().size() < 3) {
+        if (cluster.hosts.size() < 3) {
             return;
         }
         fault = what;
         victim = holder();
-        struckAt = cluster.timeline().now();
+        struckAt = cluster.timeline.now();
         gapSince = -1;
         gap = 0;
     }
@@ -57,13 +57,13 @@ final class Takeovers {
     /// Ignores the fault if it left no majority without the victim, which is possible in a cluster with an even number
     /// of nodes. No node may take over then.
     void expectOnlyWhatCanBe() {
-        if (cluster.hosts().stream().noneMatch(this::hasMajority)) {
+        if (cluster.hosts.stream().noneMatch(this::hasMajority)) {
             fault = null;
         }
     }
 
     private boolean hasMajority(SimHost host) {
-        return host != victim && cluster.peersOf(host) >= cluster.plan().standbysNeeded();
+        return host != victim && cluster.peersOf(host) >= cluster.plan.standbysNeeded();
     }
 
     void end() {
@@ -76,7 +76,7 @@ final class Takeovers {
         if (what == null) {
             return;
         }
-        long now = cluster.timeline().now();
+        long now = cluster.timeline.now();
         SimHost holder = holder();
         if (holder == null || (holder == victim && !serves(holder))) {
             gapSince = gapSince < 0 ? now : gapSince;
@@ -86,7 +86,7 @@ final class Takeovers {
         }
         if (holder != null && holder != victim) {
             long millis = gap / 1_000_000;
-            cluster.trace().note("", "takeover after " + what + ": " + millis + " ms without it");
+            cluster.trace.note("", "takeover after " + what + ": " + millis + " ms without it");
             taken.add(what + " " + millis);
             judgeOrder(what, holder);
             fault = null;
@@ -107,15 +107,15 @@ final class Takeovers {
     /// operator may choose another node.
     private void judgeOrder(Fault what, SimHost successor) {
         boolean trueClocks =
-                cluster.plan().ratesPpm().stream().allMatch(rate -> Math.abs(rate) <= 100);
+                cluster.plan.ratesPpm().stream().allMatch(rate -> Math.abs(rate) <= 100);
         if (!trueClocks || what == Fault.SWITCH_OVER) {
             return;
         }
         long since = started(successor);
         boolean first =
-                cluster.hosts().stream()
+                cluster.hosts.stream()
                         .filter(host -> host != victim && host.running())
-                        .filter(host -> !cluster.localFaults().isPoolDown(host))
+                        .filter(host -> !cluster.localFaults.isPoolDown(host))
                         .allMatch(host -> started(host) + SAME_START.toNanos() > since);
         (first ? inOrder : outOfOrder).add(what);
     }
@@ -141,8 +141,8 @@ final class Takeovers {
 
     private @Nullable SimHost holder() {
         SimHost found = null;
-        for (SimHost host : cluster.hosts()) {
-            if (cluster.segment().holds(host) && (found == null || host != victim)) {
+        for (SimHost host : cluster.hosts) {
+            if (cluster.segment.holds(host) && (found == null || host != victim)) {
                 found = host;
             }
         }
@@ -152,9 +152,8 @@ final class Takeovers {
     /// Whether clients can reach a pgpool on this host.
     private boolean serves(SimHost host) {
         return host.running()
-                && !cluster.localFaults().isPoolDown(host)
-                && cluster.hosts().stream()
-                        .anyMatch(other -> cluster.network().joined(host, other));
+                && !cluster.localFaults.isPoolDown(host)
+                && cluster.hosts.stream().anyMatch(other -> cluster.network.joined(host, other));
     }
 
     /// Checks the outage after faults that the others learn of at once, without waiting for a lease or a deadtime. Only
@@ -180,7 +179,7 @@ final class Takeovers {
 
     /// How long the last candidate waits for better ones.
     private Duration candidacies() {
-        return Duration.ofMillis(100 + 200L * cluster.plan().nodes());
+        return Duration.ofMillis(100 + 200L * cluster.plan.nodes());
     }
 
     private Duration raise() {
@@ -189,7 +188,7 @@ final class Takeovers {
 
     /// The maximum duration of the takeover: the sum of all its steps in the worst case.
     private Duration bound(Fault what) {
-        ClusterPlan plan = cluster.plan();
+        ClusterPlan plan = cluster.plan;
         // The messages of an election: report of the loss, its confirmation, node information,
         // vote, declaration, join, beacon.
         Duration election = hop().multipliedBy(12).plus(candidacies());

@@ -31,14 +31,14 @@ final class WallClocks {
     private boolean areStamped;
 
     WallClocks(SimCluster cluster, Seed seed) {
-        ClusterPlan plan = cluster.plan();
+        ClusterPlan plan = cluster.plan;
         this.cluster = cluster;
         this.prng = seed.derive("clocks");
         this.talks = seed.derive("talks");
         this.setAtTimes =
                 plan.hasNatives()
                         ? plan.natives().stream().map(cluster::host).toList()
-                        : cluster.hosts();
+                        : cluster.hosts;
         this.beginnings = new long[plan.nodes()];
         this.steps = new long[plan.nodes()];
         for (int id = 0; id < beginnings.length; id++) {
@@ -48,13 +48,13 @@ final class WallClocks {
 
     /// The time on the host's wall clock, in microseconds since 1970.
     long micros(SimHost host) {
-        long passed = cluster.timeline().now() / 1000;
-        long gained = passed * cluster.plan().ratesPpm().get(host.id()) / 1_000_000;
+        long passed = cluster.timeline.now() / 1000;
+        long gained = passed * cluster.plan.ratesPpm().get(host.id()) / 1_000_000;
         return beginnings[host.id()] + steps[host.id()] + passed + gained;
     }
 
     HeartbeatHabits habits(SimHost host) {
-        return cluster.plan().isNative(host.id()) ? HeartbeatHabits.NATIVE : ours;
+        return cluster.plan.isNative(host.id()) ? HeartbeatHabits.NATIVE : ours;
     }
 
     /// Changes the behaviour of the pgwatchdog nodes, to test that it matters.
@@ -87,29 +87,27 @@ final class WallClocks {
     }
 
     private void setLater(long wrongMax) {
-        cluster.timeline()
-                .after(
-                        prng.nanosBetween(GAP_MIN, GAP_MAX),
-                        () -> {
-                            SimHost host = prng.pick(setAtTimes);
-                            steps[host.id()] = prng.below(2 * wrongMax + 1) - wrongMax;
-                            setLater(wrongMax);
-                        });
+        cluster.timeline.after(
+                prng.nanosBetween(GAP_MIN, GAP_MAX),
+                () -> {
+                    SimHost host = prng.pick(setAtTimes);
+                    steps[host.id()] = prng.below(2 * wrongMax + 1) - wrongMax;
+                    setLater(wrongMax);
+                });
     }
 
     /// Simulates a question from one host's process to another host's pgpool.
     ///
     /// @param then receives whether the pgpool answered
     void speak(SimHost from, SimHost to, Consumer<Boolean> then) {
-        cluster.timeline()
-                .after(
-                        talks.nanosBetween(TALK_MIN, TALK_MAX),
-                        () -> {
-                            boolean answers =
-                                    to.powered()
-                                            && !cluster.localFaults().isPoolDown(to)
-                                            && cluster.network().joined(from, to);
-                            from.receive(() -> then.accept(answers));
-                        });
+        cluster.timeline.after(
+                talks.nanosBetween(TALK_MIN, TALK_MAX),
+                () -> {
+                    boolean answers =
+                            to.powered()
+                                    && !cluster.localFaults.isPoolDown(to)
+                                    && cluster.network.joined(from, to);
+                    from.receive(() -> then.accept(answers));
+                });
     }
 }

@@ -41,7 +41,7 @@ final class ChangingConfigsTest {
         for (long seed = 0; seed < 5; seed++) {
             SilentRun.of(SilentRun.three(Profile.CHANGING_CONFIGS, seed), worlds::add);
         }
-        assertThat(worlds.stream().mapToInt(world -> world.configFiles().mixtures()).sum())
+        assertThat(worlds.stream().mapToInt(world -> world.configFiles.mixtures()).sum())
                 .isGreaterThan(10);
     }
 

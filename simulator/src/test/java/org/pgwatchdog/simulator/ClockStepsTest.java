@@ -17,9 +17,9 @@ final class ClockStepsTest {
         for (long seed = 0; seed < 3; seed++) {
             SimulationOptions options = SilentRun.three(profile, seed);
             SimulationResult right =
-                    SilentRun.of(options, world -> world.wallClocks().begin(Duration.ZERO));
+                    SilentRun.of(options, world -> world.wallClocks.begin(Duration.ZERO));
             SimulationResult wrong =
-                    SilentRun.of(options, world -> world.wallClocks().begin(WallClocks.STEP_MAX));
+                    SilentRun.of(options, world -> world.wallClocks.begin(WallClocks.STEP_MAX));
             assertThat(wrong).isEqualTo(right);
         }
     }
@@ -35,8 +35,8 @@ final class ClockStepsTest {
                 Profile.PAUSES,
                 5,
                 world -> {
-                    world.wallClocks().breakHabits(habits);
-                    world.wallClocks().begin(stepMax);
+                    world.wallClocks.breakHabits(habits);
+                    world.wallClocks.begin(stepMax);
                 });
     }
 
@@ -48,7 +48,7 @@ final class ClockStepsTest {
                         firstComplaint(
                                 Profile.CLOCK_STEPS,
                                 40,
-                                world -> world.wallClocks().breakHabits(hasty)))
+                                world -> world.wallClocks.breakHabits(hasty)))
                 .contains("for dead");
     }
 

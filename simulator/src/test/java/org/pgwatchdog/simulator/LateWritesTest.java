@@ -17,7 +17,7 @@ final class LateWritesTest {
         for (long seed = 0; seed < 10; seed++) {
             SilentRun.of(SilentRun.three(Profile.LATE_WRITES, seed), worlds::add);
         }
-        assertThat(worlds.stream().mapToInt(world -> world.routes().staleChanges()).sum())
+        assertThat(worlds.stream().mapToInt(world -> world.routes.staleChanges()).sum())
                 .isGreaterThan(5);
     }
 
@@ -39,8 +39,8 @@ final class LateWritesTest {
                     SilentRun.of(
                                     SilentRun.three(Profile.LATE_WRITES, seed),
                                     world ->
-                                            world.routes()
-                                                    .judgedBy(() -> blind, Duration.ofSeconds(6)))
+                                            world.routes.judgedBy(
+                                                    () -> blind, Duration.ofSeconds(6)))
                             .detail();
         }
         assertThat(complaint).contains("table").contains("leads to n");

@@ -45,23 +45,22 @@ final class RestartsTest {
 
     private static void restartNowAndThen(SimCluster cluster) {
         for (int count = 0; count < 10; count++) {
-            cluster.timeline()
-                    .after(Duration.ofSeconds(70 + 10L * count), () -> restartLeader(cluster));
+            cluster.timeline.after(
+                    Duration.ofSeconds(70 + 10L * count), () -> restartLeader(cluster));
         }
     }
 
     private static void restartLeader(SimCluster cluster) {
-        List<SimHost> before = cluster.segment().holders();
+        List<SimHost> before = cluster.segment.holders();
         cluster.restart(before.getFirst(), Duration.ofMillis(700));
         for (Duration at = LOOK_EVERY; at.compareTo(LOOK_FOR) < 0; at = at.plus(LOOK_EVERY)) {
-            cluster.timeline()
-                    .after(
-                            at,
-                            () -> {
-                                if (!cluster.segment().holders().equals(before)) {
-                                    throw Violation.safety("a restart has moved the address");
-                                }
-                            });
+            cluster.timeline.after(
+                    at,
+                    () -> {
+                        if (!cluster.segment.holders().equals(before)) {
+                            throw Violation.safety("a restart has moved the address");
+                        }
+                    });
         }
     }
 }

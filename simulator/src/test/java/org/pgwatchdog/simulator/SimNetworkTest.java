@@ -41,8 +41,7 @@ final class SimNetworkTest {
                         elsewhere,
                         new Trace(elsewhere, Optional.empty(), false));
         hosts.forEach(host ->
-                host.started(
-                        new NodeLife(world, host, world.configFiles().read(host), new Prng(2))));
+                host.started(new NodeLife(world, host, world.configFiles.read(host), new Prng(2))));
     }
 
     @Test

@@ -55,8 +55,8 @@ final class SuccessionTest {
                             .arranged(worlds::add)
                             .run();
             assertThat(result.ok()).as(() -> SilentRun.report(result)).isTrue();
-            inOrder += worlds.getFirst().takeovers().inOrder().size();
-            outOfOrder += worlds.getFirst().takeovers().outOfOrder().size();
+            inOrder += worlds.getFirst().takeovers.inOrder().size();
+            outOfOrder += worlds.getFirst().takeovers.outOfOrder().size();
         }
     }
 

@@ -91,7 +91,7 @@ final class WitnessMutantsTest {
                                     SilentRun.of(
                                             options,
                                             (SimCluster cluster) ->
-                                                    cluster.witnessStore().neverCompare())),
+                                                    cluster.witnessStore.neverCompare())),
                     new Mutant(
                             "a node that is behind changes the backends",
                             Profile.WITNESSED_PRIMARIES,

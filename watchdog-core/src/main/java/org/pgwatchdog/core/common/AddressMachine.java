@@ -55,8 +55,8 @@ public abstract class AddressMachine {
     }
 
     /// Raises the virtual IP.
-///
-/// @param withCommand whether the escalation command runs first
+    ///
+    /// @param withCommand whether the escalation command runs first
     protected final void raise(boolean withCommand) {
         node().out().info(NoticeCode.ESCALATION_STARTED, "watchdog: escalation started");
         orderRaise(withCommand);
