@@ -1,7 +1,5 @@
 package org.pgwatchdog.simulator;
 
-import java.time.Duration;
-
 /// A connection that is being opened.
 final class ConnectAttempt {
     /// Receives the outcome.
@@ -11,36 +9,20 @@ final class ConnectAttempt {
         void failed(boolean refused, String reason);
     }
 
-    private final SimHost from;
-    private final SimHost to;
+    final SimHost from;
+
     private final Caller caller;
-    private Duration waited = Duration.ZERO;
+
     private boolean over;
 
-    ConnectAttempt(SimHost from, SimHost to, Caller caller) {
+    ConnectAttempt(SimHost from, Caller caller) {
         this.from = from;
-        this.to = to;
+
         this.caller = caller;
-    }
-
-    SimHost from() {
-        return from;
-    }
-
-    SimHost to() {
-        return to;
     }
 
     boolean over() {
         return over;
-    }
-
-    Duration waited() {
-        return waited;
-    }
-
-    void waitFor(Duration more) {
-        waited = waited.plus(more);
     }
 
     /// Cancels the attempt because the caller no longer needs it or has died. The caller gets no outcome.

@@ -3,7 +3,10 @@ package org.pgwatchdog.simulator;
 import org.jspecify.annotations.Nullable;
 
 /// A piece of data in one direction of a connection: some bytes, the end, or a reset.
-final class Segment {
+///
+/// @param arrival the time of arrival without a cut, in virtual nanoseconds
+@SuppressWarnings("ArrayRecordComponent") // Segments are never compared.
+record Segment(Kind kind, byte[] bytes, int length, @Nullable SimPacket packet, long arrival) {
     enum Kind {
         BYTES,
         END,
@@ -11,20 +14,6 @@ final class Segment {
     }
 
     private static final byte[] NONE = new byte[0];
-
-    private final Kind kind;
-    private final byte[] bytes;
-    private final int length;
-    private final @Nullable SimPacket packet;
-    private final long arrival;
-
-    private Segment(Kind kind, byte[] bytes, int length, @Nullable SimPacket packet, long arrival) {
-        this.kind = kind;
-        this.bytes = bytes;
-        this.length = length;
-        this.packet = packet;
-        this.arrival = arrival;
-    }
 
     static Segment ofBytes(byte[] bytes, long arrival) {
         return new Segment(Kind.BYTES, bytes, bytes.length, null, arrival);
@@ -39,26 +28,5 @@ final class Segment {
 
     static Segment of(Kind kind, long arrival) {
         return new Segment(kind, NONE, 0, null, arrival);
-    }
-
-    Kind kind() {
-        return kind;
-    }
-
-    byte[] bytes() {
-        return bytes;
-    }
-
-    int length() {
-        return length;
-    }
-
-    @Nullable SimPacket packet() {
-        return packet;
-    }
-
-    /// The time of arrival without a cut, in virtual nanoseconds.
-    long arrival() {
-        return arrival;
     }
 }

@@ -52,29 +52,28 @@ final class SimNetwork {
 
     /// Opens a connection. `caller` gets the outcome, unless it cancels the attempt.
     ConnectAttempt connect(SimHost from, SimHost to, ConnectAttempt.Caller caller) {
-        ConnectAttempt attempt = new ConnectAttempt(from, to, caller);
-        timeline.after(latencyNanos(), () -> arriveFirst(attempt, 0));
+        ConnectAttempt attempt = new ConnectAttempt(from, caller);
+        timeline.after(latencyNanos(), () -> arriveFirst(attempt, to, Duration.ZERO));
         return attempt;
     }
 
     /// Handles the arrival or loss of a connection request.
     ///
-    /// @param count the number of repetitions so far
-    private void arriveFirst(ConnectAttempt attempt, int count) {
+    /// @param waited the time since the first request; each repetition waits twice as long as the last
+    private void arriveFirst(ConnectAttempt attempt, SimHost to, Duration waited) {
         if (attempt.over()) {
             return;
         }
-        SimHost from = attempt.from();
-        SimHost to = attempt.to();
+        SimHost from = attempt.from;
         if (!passesBothWays(from, to)) {
-            Duration next = NetworkTimes.CONNECT_REPEAT.multipliedBy(1L << count);
-            if (attempt.waited().plus(next).compareTo(NetworkTimes.CONNECT_TIMEOUT) > 0) {
-                Duration rest = NetworkTimes.CONNECT_TIMEOUT.minus(attempt.waited());
+            Duration next = waited.plus(NetworkTimes.CONNECT_REPEAT);
+            if (waited.plus(next).compareTo(NetworkTimes.CONNECT_TIMEOUT) > 0) {
+                Duration rest = NetworkTimes.CONNECT_TIMEOUT.minus(waited);
                 timeline.after(rest, () -> attempt.fail(false, "connect timed out"));
                 return;
             }
-            attempt.waitFor(next);
-            timeline.after(next, () -> arriveFirst(attempt, count + 1));
+
+            timeline.after(next, () -> arriveFirst(attempt, to, waited.plus(next)));
             return;
         }
         if (!to.listening()) {

@@ -1,7 +1,6 @@
 package org.pgwatchdog.simulator;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.event.Event;
@@ -40,10 +39,6 @@ final class SimVoteStore {
         return found == null
                 ? new VoterMemory.Unknown("the file is gone")
                 : new VoterMemory.Remembered(found);
-    }
-
-    Optional<VoteRecord> record() {
-        return Optional.ofNullable(record);
     }
 
     /// Deletes the file. The checks then ignore the votes before the deletion.

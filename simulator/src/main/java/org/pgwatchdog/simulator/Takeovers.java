@@ -12,7 +12,7 @@ final class Takeovers {
     private static final Duration SAME_START = Duration.ofSeconds(1);
 
     private final SimCluster cluster;
-    private final List<String> taken = new ArrayList<>();
+
     private final List<Fault> inOrder = new ArrayList<>();
     private final List<Fault> outOfOrder = new ArrayList<>();
     private @Nullable Fault fault;
@@ -87,7 +87,7 @@ final class Takeovers {
         if (holder != null && holder != victim) {
             long millis = gap / 1_000_000;
             cluster.trace.note("", "takeover after " + what + ": " + millis + " ms without it");
-            taken.add(what + " " + millis);
+
             judgeOrder(what, holder);
             fault = null;
             requireSwift(what, Duration.ofNanos(gap));
@@ -132,11 +132,6 @@ final class Takeovers {
     /// The faults after which another node took over.
     List<Fault> outOfOrder() {
         return outOfOrder;
-    }
-
-    /// The fault and the outage in milliseconds of every takeover.
-    List<String> taken() {
-        return taken;
     }
 
     private @Nullable SimHost holder() {
