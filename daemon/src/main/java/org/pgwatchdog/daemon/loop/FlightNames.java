@@ -31,7 +31,6 @@ final class FlightNames {
                     Map.entry("machine.ClusterOrders", "machine.ServiceRequests"),
                     Map.entry("machine.DatabaseOrders", "machine.FailoverRequests"),
                     Map.entry("machine.DatabaseWork", "machine.FailoverDispatch"),
-                    Map.entry("machine.Farewell", "machine.ShutdownNotice"),
                     Map.entry("machine.OperatorOrders", "machine.OperatorRequests"),
                     Map.entry("machine.RecoveryQuestion", "machine.OnlineRecovery$Question"),
                     Map.entry("machine.Rivals", "machine.SplitBrainHandler"),

@@ -110,8 +110,10 @@ public final class PeerLiveness {
         node.lostFor(LostReason.NOT_REACHABLE);
     }
 
-    /// Closes all connections because this node leaves. Does not tell the other nodes that *they* are lost.
+    /// Announces that this node leaves, and closes all connections. Does not tell the other nodes that *they* are lost.
     public void partWithAll() {
+        cluster.sender().announceShutdown();
+        cluster.forgetLeader();
         for (RemoteNode node : cluster.remotes()) {
             node.leftLeadership(false);
             if (node.isConnectingOrReachable()) {

@@ -112,6 +112,11 @@ public final class PeerSender {
         broadcast(info());
     }
 
+    /// Tells every reachable node INFORM I AM GOING DOWN (`X`), so that they need not wait for a time-out.
+    public void announceShutdown() {
+        broadcast(plain(PeerMessageType.GOING_DOWN));
+    }
+
     /// Sends a service message with a fresh id.
     public void service(NodeId to, ClusterServiceCode code) {
         send(to, new PeerMessage.ClusterService(code));

@@ -55,7 +55,7 @@ final class LeavingState extends LocalState {
             // until the lease has ended.
             cluster.sender().announceToVoters();
         }
-        ShutdownNotice.announce(cluster);
+        cluster.sender().announceShutdown();
         cluster.out().add(new Effect.Halt(why));
     }
 }

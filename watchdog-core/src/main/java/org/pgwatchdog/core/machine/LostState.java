@@ -38,7 +38,7 @@ final class LostState extends LocalState.Timed {
                                 + (retries
                                         ? "trying again in " + LOST_RETRY_TIMER.toSeconds() + " s"
                                         : "until the life check finds it alive"));
-        ShutdownNotice.leaveAll(cluster);
+        cluster.liveness().partWithAll();
     }
 
     @Override

@@ -27,7 +27,7 @@ final class NetworkTroubleState extends LocalState {
                         "network trouble: "
                                 + why
                                 + "; the virtual IP is dropped until the network is usable again");
-        ShutdownNotice.leaveAll(cluster);
+        cluster.liveness().partWithAll();
     }
 
     @Override
