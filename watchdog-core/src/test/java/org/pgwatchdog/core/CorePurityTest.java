@@ -11,6 +11,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
+import java.util.OptionalLong;
 
 /// The core decides from its inputs alone (architecture, house rule Determinism).
 @AnalyzeClasses(
@@ -95,6 +96,11 @@ final class CorePurityTest {
                     .areNotEnums()
                     .should()
                     .beFinal();
+
+    /// The flight recorder has no form for it: a core that holds one gets no checkpoint.
+    @ArchTest
+    static final ArchRule KEEPS_NO_OPTIONAL_LONG =
+            fields().should().notHaveRawType(OptionalLong.class);
 
     @ArchTest
     static final ArchRule ARROWS_POINT_INWARD =

@@ -3,7 +3,6 @@ package org.pgwatchdog.core.legacy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.pgwatchdog.core.common.CoreNode;
 import org.pgwatchdog.core.common.RecoveryStage;
 import org.pgwatchdog.core.effect.NoticeCode;
@@ -25,7 +24,7 @@ final class Recovery extends RecoveryStage<Long> {
     /// The request that tells the other nodes of a beginning or an end.
     ///
     /// @param client the operator who waits for their answers; empty if there is none
-    private record Request(OptionalLong client, BroadcastRequest round) {
+    private record Request(Optional<Long> client, BroadcastRequest round) {
         boolean begins() {
             return round.kind() == PacketKind.START_RECOVERY;
         }
@@ -99,7 +98,7 @@ final class Recovery extends RecoveryStage<Long> {
         }
         own = begins;
         PacketKind kind = begins ? PacketKind.START_RECOVERY : PacketKind.END_RECOVERY;
-        tell(kind, node.members().live(), OptionalLong.of(order.client()));
+        tell(kind, node.members().live(), Optional.of(order.client()));
     }
 
     @Override
@@ -119,7 +118,7 @@ final class Recovery extends RecoveryStage<Long> {
         return requests.stream().anyMatch(request -> request.client().isPresent());
     }
 
-    private void tell(PacketKind kind, List<Member> targets, OptionalLong client) {
+    private void tell(PacketKind kind, List<Member> targets, Optional<Long> client) {
         BroadcastRequest round = node.asks().round(kind, new LegacyMessage.Plain(kind), targets);
         requests.add(new Request(client, round));
     }
@@ -132,7 +131,7 @@ final class Recovery extends RecoveryStage<Long> {
             boolean ours = own;
             end("online recovery was never ended; treating it as ended");
             if (ours) {
-                tell(PacketKind.END_RECOVERY, node.members().live(), OptionalLong.empty());
+                tell(PacketKind.END_RECOVERY, node.members().live(), Optional.empty());
             }
         }
         for (Request request : List.copyOf(requests)) {
@@ -155,10 +154,10 @@ final class Recovery extends RecoveryStage<Long> {
         String outcome = done ? consent(request) : dissent(request, others);
         if (!done && request.begins()) {
             end("online recovery did not start: " + outcome);
-            tell(PacketKind.END_RECOVERY, possiblyBegun(request.round()), OptionalLong.empty());
+            tell(PacketKind.END_RECOVERY, possiblyBegun(request.round()), Optional.empty());
         }
         if (request.client().isPresent()) {
-            node.out().answerOperator(request.client().getAsLong(), done, outcome);
+            node.out().answerOperator(request.client().get(), done, outcome);
         } else if (!done) {
             node.out().warn(NoticeCode.RECOVERY, outcome);
         }
