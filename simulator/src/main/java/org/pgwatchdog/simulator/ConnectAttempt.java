@@ -12,7 +12,6 @@ final class ConnectAttempt {
     final SimHost from;
 
     private final Caller caller;
-
     private boolean over;
 
     ConnectAttempt(SimHost from, Caller caller) {

@@ -37,7 +37,6 @@ final class DatabaseFaults {
     private void round() {
         SimHost host = prng.pick(cluster.hosts);
         for (int database = 0; database < SimDatabases.COUNT; database++) {
-
             boolean attach =
                     cluster.databases.isAlive(database) && cluster.pool(host).isDown(database);
             if (attach && host.running()) {

@@ -27,13 +27,10 @@ import org.pgwatchdog.lifecheck.detect.LifecheckVerdict;
 /// One host of a legacy cluster: its watchdog process with the drivers and the life check.
 final class LegacySimHost extends Host<Core<LegacyEvent, LegacyEffect, LegacySnapshot>> {
     private final LegacySimulation cluster;
-
     private final LegacyConfig config;
     private final Prng prng;
-
     private final LegacySimPool pool;
     private final TreeMap<Integer, Long> newest = new TreeMap<>();
-
     private @Nullable HeartbeatDetector detector;
     private LegacyStatus shown = LegacyStatus.NORMAL;
 
@@ -48,7 +45,6 @@ final class LegacySimHost extends Host<Core<LegacyEvent, LegacyEffect, LegacySna
     LegacySimHost(LegacySimulation cluster, int id, LegacyConfig config, Prng prng) {
         super(id);
         this.cluster = cluster;
-
         this.config = config;
         this.prng = prng;
         this.pool = new LegacySimPool(cluster, this, prng);
@@ -172,7 +168,6 @@ final class LegacySimHost extends Host<Core<LegacyEvent, LegacyEffect, LegacySna
 
     /// Schedules the wake-up for the core's deadline. Only the earliest wake-up is pending.
     private void setAlarm() {
-
         MonotonicTime soonest = cluster.now().plus(LegacySimulation.GRAIN);
         MonotonicTime due = life().map(Core::deadline).orElse(MonotonicTime.NEVER).laterOf(soonest);
         if (due.isBefore(alarm)) {

@@ -91,7 +91,6 @@ public final class LegacySimulation {
                         seed.derive("nemesis"),
                         options.profile() == Profile.LEGACY_HARSH);
         this.calm = seed.derive("calm");
-
         for (int index = 0; index < count; index++) {
             hosts.add(
                     new LegacySimHost(

@@ -84,7 +84,6 @@ final class SimCluster {
         this.hosts = IntStream.range(0, plan.nodes()).mapToObj(SimHost::new).toList();
         this.network = new SimNetwork(timeline, seed.derive("network"), hosts.size());
         this.segment = new SimSegment<>(timeline, hosts);
-
         this.booting = new boolean[plan.nodes()];
         this.aways = new Duration[plan.nodes()];
         this.votes = voteStores(seed.derive("votes"));
@@ -259,7 +258,6 @@ final class SimCluster {
         }
         trace.note(host, "power lost" + mark(host));
         booting[host.id()] = false;
-
         host.ended();
         network.powerLost(host);
         primaries.powerLost(host);

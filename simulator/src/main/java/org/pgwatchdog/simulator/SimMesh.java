@@ -26,7 +26,6 @@ final class SimMesh {
     private final PeerMessageCodec codec;
     private final MessageCache messageCache;
     private final SimHybridClock clock;
-
     private final TreeMap<NodeId, ConnectAttempt> attempts = new TreeMap<>();
     private final TreeMap<NodeId, Link> outbound = new TreeMap<>();
     private final TreeMap<NodeId, Link> inbound = new TreeMap<>();

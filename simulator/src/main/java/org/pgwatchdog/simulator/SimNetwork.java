@@ -72,7 +72,6 @@ final class SimNetwork {
                 timeline.after(rest, () -> attempt.fail(false, "connect timed out"));
                 return;
             }
-
             timeline.after(next, () -> arriveFirst(attempt, to, waited.plus(next)));
             return;
         }

@@ -12,7 +12,6 @@ final class Takeovers {
     private static final Duration SAME_START = Duration.ofSeconds(1);
 
     private final SimCluster cluster;
-
     private final List<Fault> inOrder = new ArrayList<>();
     private final List<Fault> outOfOrder = new ArrayList<>();
     private @Nullable Fault fault;
@@ -87,7 +86,6 @@ final class Takeovers {
         if (holder != null && holder != victim) {
             long millis = gap / 1_000_000;
             cluster.trace.note("", "takeover after " + what + ": " + millis + " ms without it");
-
             judgeOrder(what, holder);
             fault = null;
             requireSwift(what, Duration.ofNanos(gap));

@@ -25,7 +25,6 @@ import org.pgwatchdog.core.model.NodeId;
 /// The record of one run: a fingerprint, counts, and text lines for people, one per transition, fault or change of the
 /// address.
 final class Trace {
-
     private static final VarHandle EIGHT_BYTES =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 

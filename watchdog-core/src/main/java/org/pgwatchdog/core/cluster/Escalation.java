@@ -26,7 +26,6 @@ public final class Escalation extends AddressMachine {
     private static final Duration NEIGHBOURS_PATIENCE = Duration.ofMillis(100);
 
     private final Cluster cluster;
-
     private int roundsInVain;
     private boolean toldThatNobodyCan;
     private long preparations;

@@ -80,7 +80,6 @@ public final class PeerLiveness {
                 .info(
                         NoticeCode.PEER_FOUND,
                         "remote node " + node.quotedName() + " is found again");
-
         cluster.restoreMembership(node);
         node.found(cluster.now());
         cluster.sender().service(node.id(), ClusterServiceCode.NODE_APPEARING_FOUND);

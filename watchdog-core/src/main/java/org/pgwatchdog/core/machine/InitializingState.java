@@ -64,7 +64,6 @@ final class InitializingState extends LocalState.Timed {
         return switch (signal) {
             case Signal.Timeout _ -> decide();
             case Signal.Candidacy _ when cluster.leader().isPresent() -> Next.stay();
-
             case Signal.PacketReceived _ -> {
                 Next next = rules.standard(signal);
                 yield next.isStay() ? reconsider() : next;

@@ -56,7 +56,6 @@ final class JoiningState extends LocalState.Timed {
                 }
                 yield Next.stay();
             }
-
             case Signal.PacketReceived(_, _, PeerMessage.NodeInformation _) -> {
                 // Once a leader is known, there is nothing left to ask.
                 Next next = rules.standard(signal);

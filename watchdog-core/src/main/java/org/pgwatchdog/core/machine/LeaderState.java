@@ -16,7 +16,6 @@ import org.pgwatchdog.core.model.WatchdogState;
 /// The leader (`WD_COORDINATOR`, `watchdog_state_machine_coordinator`; protocol v4, 9.7). It declares itself, sends
 /// beacons, counts its standbys, and holds the VIP as long as quorum and lease permit it.
 final class LeaderState extends LocalState {
-
     private final HandOver handOver;
     private final Restart restart;
     private MonotonicTime beaconDue = MonotonicTime.NEVER;

@@ -8,7 +8,6 @@ import org.pgwatchdog.core.model.WatchdogState;
 /// successor never meets the old holder. Native nodes do it the other way round and rely on their slow election
 /// (deviation 5).
 final class LeavingState extends LocalState {
-
     private final String why;
     private boolean halted;
 

@@ -37,7 +37,6 @@ final class LoadingState extends LocalState.Timed {
                 waitNoLongerThanNeeded();
                 yield everybodyIsHere() ? rules.startOver() : Next.stay();
             }
-
             case Signal.PacketReceived(_, _, PeerMessage.NodeInformation _) -> {
                 Next next = rules.standard(signal);
                 yield next.isStay() ? heardSomebody() : next;

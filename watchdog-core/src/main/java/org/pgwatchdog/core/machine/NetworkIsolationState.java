@@ -38,7 +38,6 @@ final class NetworkIsolationState extends LocalState.Timed {
                     Signal.AddressAssigned _ ->
                     rules.startOver();
             case Signal.Candidacy _ when cluster.leader().isPresent() -> rules.startOver();
-
             case Signal.PacketReceived _ -> {
                 Next next = rules.standard(signal);
                 yield next.isStay() && cluster.leader().isPresent() ? rules.startOver() : next;

@@ -6,7 +6,6 @@ import org.pgwatchdog.core.model.WatchdogState;
 /// The host has no usable network (`WD_IN_NW_TROUBLE`; protocol v4, 9.10 and 11.5). A native node exits and takes its
 /// pgpool down. This one drops the VIP and rejoins when the network is back (deviation 1).
 final class NetworkTroubleState extends LocalState {
-
     private final String why;
 
     NetworkTroubleState(CommonRules rules, String why) {

@@ -27,7 +27,6 @@ final class OnlineRecovery extends RecoveryStage<OnlineRecovery.Waiting> {
 
     private final Cluster cluster;
     private Optional<String> initiator = Optional.empty();
-
     private @Nullable Question question;
 
     /// The nodes that were asked to hold back their clients, until they have been told the end. One that was gone then

@@ -32,7 +32,6 @@ final class StandForLeaderState extends LocalState.Timed {
     private long term;
     private boolean consented;
     private boolean won;
-
     private MonotonicTime askStaleVotersAt = MonotonicTime.NEVER;
 
     StandForLeaderState(CommonRules rules) {
