@@ -59,7 +59,7 @@ public record Timings(int interval, int keepalive, int deadtime) {
         return limit(2 * 10 * interval);
     }
 
-    /// After healing: reconnecting 11 s, split-core resolution by the beacon of 10 s, an election if
+    /// After healing: reconnecting 11 s, split-brain resolution by the beacon of 10 s, an election if
     /// both rivals resign, and the join.
     public Duration recovery() {
         return limit(11 + 10 + 15 + 6 + escalationSeconds());

@@ -72,7 +72,7 @@ final class SplitBrainHandler {
                 .warn(
                         NoticeCode.SPLIT_BRAIN,
                         other.quotedName()
-                                + " is leader, too (split core); comparing "
+                                + " is leader, too (split brain); comparing "
                                 + (byTerm.isPresent()
                                         ? "term " + ownTerm() + " with term " + other.electedTerm()
                                         : "\""
