@@ -292,6 +292,9 @@ public final class CommandVirtualIp implements VirtualIp {
                             + "; removing it directly: "
                             + e.getMessage());
         }
+        if (ending == KernelLease.Ending.TAKEN_OVER) {
+            local.resetConnections();
+        }
         if (!down.succeeded() && !ownsAddress() && !(down instanceof CommandOutcome.Exited)) {
             return failure(settings.ifDown(), down);
         }

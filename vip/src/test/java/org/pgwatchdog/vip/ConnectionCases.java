@@ -39,7 +39,8 @@ public final class ConnectionCases {
             }
             waitingClientsAreReset();
             whoHasLostItsLeaseResetsNobody();
-            whoWasFrozenForgetsItsClients();
+            whoWasFrozenForgetsItsClients(NamespaceCases.address(NamespaceCases.VIP, 32));
+            whoWasFrozenForgetsItsClients(byScripts());
             waitingClientsOfTheNextHolderAreReset();
             onlyAnAttemptToConnectIsAborted();
             System.exit(0);
@@ -87,8 +88,7 @@ public final class ConnectionCases {
     }
 
     /// Another node has the address by now: the clients are gone, and the server must not wait for them.
-    private static void whoWasFrozenForgetsItsClients() throws Exception {
-        AddressVirtualIp vip = NamespaceCases.address(NamespaceCases.VIP, 32);
+    private static void whoWasFrozenForgetsItsClients(VirtualIp vip) throws Exception {
         VipLease ample = new VipLease.Remaining(Duration.ofMinutes(1));
         assertThat(vip.acquire(NamespaceCases.LIMIT, ample).succeeded()).isTrue();
         try (Server server = new Server(StandardProtocolFamily.INET, NamespaceCases.VIP)) {
@@ -97,6 +97,16 @@ public final class ConnectionCases {
             assertThat(vip.release(NamespaceCases.LIMIT).succeeded()).isTrue();
             assertThatIOException().isThrownBy(() -> server.accepted.read(ByteBuffer.allocate(1)));
         }
+    }
+
+    private static VirtualIp byScripts() throws IOException {
+        Path script = NamespaceCases.script("address.sh", "exec ip addr $1 $2/32 dev eth0");
+        return NamespaceCases.command(
+                NamespaceCases.VIP,
+                script + " add $_IP_$",
+                script + " del $_IP_$",
+                "",
+                NamespaceCases.LIMIT);
     }
 
     /// The kernel of the next holder drops what the former one still sends, even a reset.
