@@ -48,8 +48,6 @@ final class PoolChecks {
     /// A generous time for a pgpool to find a primary that the cluster has just promoted.
     private static final int SEARCH_SECONDS = 10;
 
-    private static final Pattern NOTIFY = Pattern.compile("pgwatchdog['\"]?\\s+notify\\b");
-
     private final NodeSubject subject;
     private final WatchdogSettings settings;
     private final Fact<Boolean> answers;
@@ -153,7 +151,7 @@ final class PoolChecks {
         var missing = new ArrayList<String>();
         for (String hook : HOOKS) {
             Optional<String> command = poolCommand(hook);
-            boolean calls = command.filter(line -> NOTIFY.matcher(line).find()).isPresent();
+            boolean calls = command.filter(BridgeSettings.Commands::isHook).isPresent();
             if (!calls && (command.isPresent() || isNeeded(hook))) {
                 missing.add(hook);
             }
