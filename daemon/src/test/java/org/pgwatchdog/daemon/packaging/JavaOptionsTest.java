@@ -37,15 +37,27 @@ final class JavaOptionsTest {
         assertThat(flags("-XX:+UseParallelGC")).doesNotContain("-XX:+UseSerialGC");
     }
 
-    /// What the launcher gives to Java, which reads the operator's flags itself.
+    /// Java complains about a cache that does not fit on its standard output, where `status --json` has its document.
+    @Test
+    void commandsUseTheCacheOfClassesWithoutAWordAboutIt() throws Exception {
+        assertThat(flags("status", ""))
+                .anyMatch(flag -> flag.startsWith("-XX:AOTCache="))
+                .contains("-Xlog:aot=off,cds=off");
+    }
+
     private List<String> flags(String options) throws Exception {
-        var builder = new ProcessBuilder(home.resolve("bin/pgwatchdog").toString(), "run");
+        return flags("run", options);
+    }
+
+    /// What the launcher gives to Java, which reads the operator's flags itself.
+    private List<String> flags(String command, String options) throws Exception {
+        var builder = new ProcessBuilder(home.resolve("bin/pgwatchdog").toString(), command);
         builder.environment().put("JDK_JAVA_OPTIONS", options);
         Process process = builder.redirectErrorStream(true).start();
         String printed =
                 new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(printed).isZero();
-        assertThat(printed).contains("\nrun\n");
+        assertThat(printed).contains("\n" + command + "\n");
         return printed.lines().toList();
     }
 
