@@ -89,7 +89,7 @@
     <skipTests>false</skipTests>
     <!-- The machines of tests live for seconds: optimising them costs more than it brings. A module that computes has 4. -->
     <test.compilers>1</test.compilers>
-    <test.argLine>@{argLine} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:TieredStopAtLevel=${test.compilers} -XX:+UseSerialGC -Xmx1g -Dio.netty.leakDetection.level=paranoid -Duser.language=en -Duser.country=US</test.argLine>
+    <test.argLine>@{argLine} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:TieredStopAtLevel=${test.compilers} -XX:+UseSerialGC -Xmx1g -Duser.language=en -Duser.country=US</test.argLine>
   </properties>
 
   <dependencyManagement>

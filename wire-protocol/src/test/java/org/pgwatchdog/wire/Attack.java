@@ -9,8 +9,7 @@ public final class Attack {
 
     private static final long SEED = 20_260_101;
 
-    /// Bytes that one input may cost: the channel of the test itself, its leak records, and a tree
-    /// of values for the payload.
+    /// Bytes that one input may cost: the channel of the test itself, and a tree of values for the payload.
     private static final long ALLOCATION_FIXED = 32 * 1024;
 
     private static final long ALLOCATION_PER_BYTE = 256;

@@ -114,7 +114,8 @@ class PcpServerLimitsTest extends PcpServerScene {
     @Test
     void noBufferLeaksWhateverClientsDo() throws IOException {
         List<String> leaks = new CopyOnWriteArrayList<>();
-        assertThat(ResourceLeakDetector.getLevel()).isEqualTo(ResourceLeakDetector.Level.PARANOID);
+        ResourceLeakDetector.Level usual = ResourceLeakDetector.getLevel();
+        ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.PARANOID);
         Handler handler = collecting(leaks);
         Logger logger = Logger.getLogger(ResourceLeakDetector.class.getName());
         logger.addHandler(handler);
@@ -134,6 +135,7 @@ class PcpServerLimitsTest extends PcpServerScene {
             }
         } finally {
             logger.removeHandler(handler);
+            ResourceLeakDetector.setLevel(usual);
         }
         assertThat(leaks).isEmpty();
     }
