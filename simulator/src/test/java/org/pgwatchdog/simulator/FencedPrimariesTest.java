@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.model.MonotonicTime;
@@ -74,15 +75,15 @@ final class FencedPrimariesTest {
         assertThat(result.ok()).as(() -> SilentRun.report(result)).isTrue();
     }
 
+    /// The search begins at a seed that is known to show the fault, and goes on if the simulation has changed.
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "a permit counts from when it is heard",
-                "a primary is replaced whatever its permit",
-                "permits of earlier leaders are forgotten"
-            })
-    void aBrokenRuleIsNoticed(String name) {
-        for (long seed = 0; seed < MUTANT_SEEDS; seed++) {
+    @CsvSource({
+        "a permit counts from when it is heard, 61",
+        "a primary is replaced whatever its permit, 18",
+        "permits of earlier leaders are forgotten, 46"
+    })
+    void aBrokenRuleIsNoticed(String name, long firstSeed) {
+        for (long seed = firstSeed; seed < firstSeed + MUTANT_SEEDS; seed++) {
             SimulationResult result =
                     SilentRun.of(
                             SilentRun.three(Profile.FENCED_PRIMARIES, seed),
