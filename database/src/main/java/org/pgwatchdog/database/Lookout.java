@@ -192,7 +192,10 @@ final class Lookout {
         if (server.isSuspended() && suspended.add(server.backend())) {
             LOG.warn(
                     "suspended the primary PostgreSQL of this host, because it may not accept writes now:"
-                            + " backend={} {} afterMicros={}",
+                            + " {}: backend={} {} afterMicros={}",
+                    permit.isValid()
+                            ? "this host's permit is not for this server"
+                            : "this host has no valid permit from a leader with a majority",
                     server.backend(),
                     server.data().path(),
                     permit.isValid() ? "-" : (server.suspendedAt() - permit.end()) / 1000);

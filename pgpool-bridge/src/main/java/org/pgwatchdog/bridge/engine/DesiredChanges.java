@@ -260,7 +260,11 @@ final class DesiredChanges {
 
     private void nobodyAnswers(DesiredChange desired) {
         blackout.postpone(desired.backend());
-        quarantine(desired, "no other backend answers this node either");
+        quarantine(
+                desired,
+                blackout.othersThan(desired.backend()).isEmpty()
+                        ? "this node has no other backend to compare with"
+                        : "no other backend answers this node either");
     }
 
     private void askCluster(DesiredChange desired) {
@@ -411,6 +415,9 @@ final class DesiredChanges {
                             + desired.request().inWords()
                             + " ("
                             + result
+                            + (result == FailoverResult.TRANSITION
+                                    ? ": no leader is ready to decide"
+                                    : "")
                             + "); trying again"
                             + (slow ? " every few seconds" : ""));
         }

@@ -68,8 +68,8 @@ public final class EngineLimits {
     /// Time for the pool to tell who detached a living backend, and for its hook to name the new primary.
     public static final Duration HOOK_PATIENCE = Duration.ofSeconds(3);
 
-    /// Time for an accepted attachment or detachment to show in the pool before it is requested again. Short, because
-    /// requesting it twice does no harm; together with [#CHANGE_RETRY] below [#FOLLOW_PATIENCE].
+    /// Time for the pool to answer a request to attach or detach, and again to show the change; then it is asked once more.
+    /// Short, because requesting it twice does no harm; together with [#CHANGE_RETRY] below [#FOLLOW_PATIENCE].
     public static final Duration CHANGE_PATIENCE = Duration.ofSeconds(4);
 
     /// Time for an accepted promotion to show in the pool before it is requested again: pgpool may be searching for a

@@ -47,8 +47,8 @@ final class Remedies {
                     fault.call().startsWith("metadata")
                             ? "check that the instance metadata service is enabled, and in a container"
                                     + " that its hop limit is at least 2"
-                            : "check the route to the endpoint (NAT, VPC endpoint, proxy), or raise"
-                                    + " aws_api_timeout";
+                            : "check the route to the endpoint (NAT, VPC endpoint, proxy),"
+                                    + " or raise aws_api_timeout";
             case INVALID ->
                     fault.call().equals("DescribeAvailabilityZones")
                             ? "name a zone of this region, such as us-east-1a or use1-az1"

@@ -302,7 +302,8 @@ public final class Escalation extends AddressMachine {
                 cluster.out()
                         .error(
                                 NoticeCode.ESCALATION_FAILED,
-                                "watchdog: escalation timed out and counts as failed");
+                                "watchdog: escalation timed out and counts as failed;"
+                                        + " its limit follows from vip_command_timeout and aws_api_timeout");
                 return failed();
             }
         }

@@ -18,7 +18,7 @@ import java.util.Optional;
 /// @param failover how failover requests are decided
 /// @param poolConfig what this node answers to ASK FOR POOL CONFIG, and compares others with
 /// @param escalationPatience how long an escalation or de-escalation may run before the opposite one starts anyway, and
-///     before a failed one counts as hung
+///     before one without a result counts as failed; follows from `vip_command_timeout` and `aws_api_timeout`
 /// @param lease how long a leader may hold the VIP after a beacon that a majority has answered; empty: as long as it
 ///     leads
 public record WatchdogConfig(
