@@ -160,7 +160,7 @@ public final class Cluster implements CoreNode {
 
     /// Whether all active nodes run pgwatchdog.
     public boolean isAmongPgwatchdogs() {
-        return activeRemotes().stream().allMatch(RemoteNode::isExtended);
+        return activeRemotes().stream().allMatch(RemoteNode::runsPgwatchdog);
     }
 
     public PendingCommands commands() {

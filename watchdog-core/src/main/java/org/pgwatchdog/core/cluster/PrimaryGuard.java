@@ -95,7 +95,7 @@ public final class PrimaryGuard {
 
     private void tellLeader() {
         cluster.remoteLeader()
-                .filter(RemoteNode::isExtended)
+                .filter(RemoteNode::runsPgwatchdog)
                 .filter(RemoteNode::isReachable)
                 .ifPresent(leader -> cluster.sender().sendInfo(leader.id()));
     }

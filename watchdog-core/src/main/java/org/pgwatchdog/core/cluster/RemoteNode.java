@@ -173,8 +173,8 @@ public final class RemoteNode {
         candidacy = asked.orElse(null);
     }
 
-    /// Whether it runs pgwatchdog.
-    public boolean isExtended() {
+    /// False for a native watchdog, whose packets lack our extension.
+    public boolean runsPgwatchdog() {
         return extension().isPresent();
     }
 
@@ -182,7 +182,7 @@ public final class RemoteNode {
     /// either, but ignore the messages that are meant for 3.5 and 3.6.
     public boolean isInterlocked() {
         return info != null
-                && !isExtended()
+                && !runsPgwatchdog()
                 && (info.pgpoolVersion().isEmpty()
                         || info.pgpoolVersion().startsWith("3.5.")
                         || info.pgpoolVersion().startsWith("3.6."));
@@ -466,6 +466,6 @@ public final class RemoteNode {
         if (info == null) {
             return NodeSnapshot.Kind.UNKNOWN;
         }
-        return isExtended() ? NodeSnapshot.Kind.PGWATCHDOG : NodeSnapshot.Kind.NATIVE;
+        return runsPgwatchdog() ? NodeSnapshot.Kind.PGWATCHDOG : NodeSnapshot.Kind.NATIVE;
     }
 }

@@ -67,7 +67,7 @@ public final class Succession {
                         cluster.priority(),
                         known ? cluster.local().startedAt() : MonotonicTime.ZERO));
         for (RemoteNode node : cluster.activeRemotes()) {
-            if (node.isExtended()) {
+            if (node.runsPgwatchdog()) {
                 all.add(
                         new Candidate(
                                 node.id(),
@@ -83,7 +83,7 @@ public final class Succession {
     /// different rules would stand against each other.
     public static boolean areStartsKnown(Cluster cluster) {
         return cluster.activeRemotes().stream()
-                .filter(RemoteNode::isExtended)
+                .filter(RemoteNode::runsPgwatchdog)
                 .allMatch(RemoteNode::saysItsAge);
     }
 }

@@ -106,7 +106,7 @@ final class BackendStatusSync {
                 Optional.ofNullable(version)
                         .filter(_ -> cluster.pendingFailovers().exchangesVersionsWith(node))
                         .map(own -> own.with(cluster.pendingFailovers().open()));
-        BackendStatuses status = node.isExtended() ? known : forNative(known);
+        BackendStatuses status = node.runsPgwatchdog() ? known : forNative(known);
         return new PeerMessage.BackendStatusData(status, cluster.config().nodeName(), sentVersion);
     }
 
@@ -141,7 +141,8 @@ final class BackendStatusSync {
         }
         gatheredIn = NEVER;
         inquiry.clear();
-        boolean somebodyMayKnow = cluster.activeRemotes().stream().anyMatch(RemoteNode::isExtended);
+        boolean somebodyMayKnow =
+                cluster.activeRemotes().stream().anyMatch(RemoteNode::runsPgwatchdog);
         ownCountsFrom =
                 somebodyMayKnow ? cluster.now().plus(BACKEND_STATUS_PATIENCE) : cluster.now();
         cluster.standbys().forEach(standby -> askStandby(cluster.remote(standby)));
@@ -149,7 +150,7 @@ final class BackendStatusSync {
 
     /// Asks a standby that may know the cluster's backend status.
     void askStandby(RemoteNode standby) {
-        if (standby.isExtended() && (isAsking() || !isClusterStatus)) {
+        if (standby.runsPgwatchdog() && (isAsking() || !isClusterStatus)) {
             int id = cluster.sender().send(standby.id(), new PeerMessage.GetBackendStatus());
             inquiry.asked(standby.id(), id);
             askAgainFrom = cluster.now().plus(BACKEND_STATUS_PATIENCE);

@@ -177,7 +177,7 @@ final class EventIntake {
     /// Answers the first ADD NODE of a node, if that helps it; native nodes never do. A leader's answer saves the new
     /// node five seconds and harms nobody. Other answers would mislead a native node (deviation 3).
     private void greet(RemoteNode node, int id) {
-        boolean newcomerUnderstands = node.isExtended() && cluster.leader().isPresent();
+        boolean newcomerUnderstands = node.runsPgwatchdog() && cluster.leader().isPresent();
         if (cluster.leadsLocally() || newcomerUnderstands) {
             cluster.sender().replyInfo(node.id(), id);
         }

@@ -213,7 +213,7 @@ final class FailoverDispatch {
     }
 
     void tellBegun(RemoteNode standby) {
-        if (standby.isExtended()) {
+        if (standby.runsPgwatchdog()) {
             for (FailoverOperation operation : cluster.pendingFailovers().begun()) {
                 cluster.sender().send(standby.id(), startFor(standby, operation));
             }
@@ -222,7 +222,7 @@ final class FailoverDispatch {
 
     static PeerMessage startFor(RemoteNode node, FailoverOperation operation) {
         return new PeerMessage.FailoverStart(
-                node.isExtended() ? Optional.of(operation) : Optional.empty());
+                node.runsPgwatchdog() ? Optional.of(operation) : Optional.empty());
     }
 
     /// Forgets the failovers that the bridge never got, because this node has stopped leading. Nobody has to finish

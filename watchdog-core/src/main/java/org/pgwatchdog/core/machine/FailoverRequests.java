@@ -330,7 +330,7 @@ final class FailoverRequests {
         }
         if (cluster.isLeader(from.id())) {
             cluster.pendingFailovers().rememberUnfinished(from.id(), operation);
-            if (!from.isExtended()) {
+            if (!from.runsPgwatchdog()) {
                 statusSync.nativeLeaderBegins();
             }
         } else if (cluster.leadsLocally() && operation.isPresent()) {
@@ -388,7 +388,7 @@ final class FailoverRequests {
         cluster.role(PoolRole.FOLLOWER);
         Optional<PendingFailovers.Unfinished> left = cluster.pendingFailovers().unfinished();
         boolean asksItself = cluster.pendingFailovers().exchangesVersionsWith(leader);
-        if (left.isPresent() && leader.isExtended() && !asksItself) {
+        if (left.isPresent() && leader.runsPgwatchdog() && !asksItself) {
             FailoverOperation operation = left.get().operation();
             cluster.sender().send(leader.id(), FailoverDispatch.startFor(leader, operation));
             cluster.pendingFailovers().forgetUnfinished(operation.id());

@@ -183,7 +183,7 @@ final class InitializingState extends LocalState.Timed {
     }
 
     private static boolean looksForALeaderToo(RemoteNode node) {
-        return node.isExtended()
+        return node.runsPgwatchdog()
                 && node.state() != WatchdogState.STANDBY
                 && node.state() != WatchdogState.LEADER
                 && node.state() != WatchdogState.NETWORK_ISOLATION;

@@ -51,7 +51,7 @@ final class JoiningState extends LocalState.Timed {
             }
             case Signal.PeerAdmitted(var node) -> {
                 // The node appeared after the question was sent, perhaps to nobody.
-                if (node.isExtended()) {
+                if (node.runsPgwatchdog()) {
                     cluster.sender().commandAlso(QUESTION, node.id());
                 }
                 yield Next.stay();

@@ -57,7 +57,8 @@ final class LoadingState extends LocalState.Timed {
         long here = cluster.remotes().stream().filter(RemoteNode::isActive).count();
         boolean othersAreDown =
                 cluster.remotes().stream()
-                        .allMatch(node -> node.isActive() ? node.isExtended() : node.isRefused());
+                        .allMatch(
+                                node -> node.isActive() ? node.runsPgwatchdog() : node.isRefused());
         if (othersAreDown && here + 1 >= cluster.votesRequired()) {
             deadline = deadline.earlierOf(cluster.now().plus(LATECOMER_PATIENCE));
         }

@@ -64,7 +64,7 @@ final class OperatorRequests {
     }
 
     private static String wayToMove(RemoteNode leader) {
-        return leader.isExtended()
+        return leader.runsPgwatchdog()
                 ? "run it on " + leader.title()
                 : leader.title()
                         + " is, a native, which has no switchover: restart pgpool there instead";

@@ -98,7 +98,7 @@ final class SplitBrainHandler {
     private boolean asksOther(RemoteNode other, SplitBrain.Verdict verdict) {
         return verdict != SplitBrain.Verdict.REMOTE_STAYS
                 && !cluster.lease().permits()
-                && !other.isExtended();
+                && !other.runsPgwatchdog();
     }
 
     private static String inWords(SplitBrain.Claim claim) {
@@ -154,13 +154,13 @@ final class SplitBrainHandler {
     /// Another node claims to be the true leader.
     Next trueLeader(RemoteNode from) {
         if (cluster.local().state() == WatchdogState.LEADER) {
-            if (isFollowed() && !from.isExtended()) {
+            if (isFollowed() && !from.runsPgwatchdog()) {
                 cluster.out()
                         .warn(
                                 NoticeCode.SPLIT_BRAIN,
                                 from.quotedName()
-                                        + " claims to be the true leader, but a majority follows this"
-                                        + " node: asking it to step down");
+                                        + " claims to be the true leader, but a majority follows this node:"
+                                        + " asking it to step down");
                 cluster.sender().service(from.id(), ClusterServiceCode.I_AM_TRUE_LEADER);
                 return Next.stay();
             }

@@ -174,7 +174,7 @@ final class StandForLeaderState extends LocalState.Timed {
                     cluster.local().refusedAsSuccessor();
                 }
                 yield error
-                        ? Next.to(new NetworkIsolationState(rules, node.isExtended()))
+                        ? Next.to(new NetworkIsolationState(rules, node.runsPgwatchdog()))
                         : Next.to(new ParticipateInElectionState(rules));
             }
         };
@@ -225,20 +225,20 @@ final class StandForLeaderState extends LocalState.Timed {
         if (cluster.isDesignated(rival.id())) {
             return false;
         }
-        if (rival.isExtended() && cluster.isDesignated(cluster.localId())) {
+        if (rival.runsPgwatchdog() && cluster.isDesignated(cluster.localId())) {
             return true;
         }
         if (cluster.priority() != rival.priority()) {
             return cluster.priority() > rival.priority();
         }
         boolean isLower = cluster.localId().compareTo(rival.id()) < 0;
-        if (rival.isExtended() && Succession.areStartsKnown(cluster)) {
+        if (rival.runsPgwatchdog() && Succession.areStartsKnown(cluster)) {
             return isLower;
         }
         int olderBy =
                 cluster.now().wholeSecondsSince(cluster.local().startedAt())
                         - cluster.now().wholeSecondsSince(rival.startedAt());
-        boolean sameStart = rival.isExtended() && Math.abs(olderBy) <= 1;
+        boolean sameStart = rival.runsPgwatchdog() && Math.abs(olderBy) <= 1;
         return sameStart ? isLower : olderBy > 0;
     }
 

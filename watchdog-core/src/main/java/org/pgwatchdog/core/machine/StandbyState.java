@@ -180,7 +180,7 @@ final class StandbyState extends LocalState.Timed {
                 // Native nodes try again at once and take seconds for it. This node would ask
                 // hundreds of times a second, for as long as the leader's life check does not hear
                 // it.
-                boolean soon = leader.isExtended() || !leader.hasLostUs();
+                boolean soon = leader.runsPgwatchdog() || !leader.hasLostUs();
                 cluster.forgetLeader();
                 yield Next.to(new NetworkIsolationState(rules, soon));
             }
