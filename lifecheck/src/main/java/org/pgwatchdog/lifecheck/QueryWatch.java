@@ -34,7 +34,7 @@ final class QueryWatch implements Watch {
     private MonotonicTime nextRound;
     private MonotonicTime nextLook;
 
-    /// Whether the last round with a clear result had no answer at all.
+    /// Whether several queries have failed at once, and none has been answered since.
     private boolean databasesAway;
 
     QueryWatch(
@@ -136,7 +136,12 @@ final class QueryWatch implements Watch {
             databasesAway = false;
             observe(node.id(), true);
         }
-        judgement.failed().forEach(failed -> observe(failed, false));
+        if (databasesAway) {
+            // It only seems to fail alone: the queries of the others have proved nothing.
+            lookAt(judgement.failed());
+        } else {
+            judgement.failed().forEach(failed -> observe(failed, false));
+        }
         if (!judgement.unclear().isEmpty()) {
             lookAt(judgement.unclear());
         }
@@ -163,7 +168,8 @@ final class QueryWatch implements Watch {
                                 Durations.times(LifecheckLimits.GREETING_MAX, 2),
                                 () -> port.findListener(node),
                                 outcome -> {
-                                    if (verdicts.mayJudgeNodes() && !outcome.answered()) {
+                                    if (verdicts.mayJudgeNodes()
+                                            && outcome.equals(GreetingProbe.REFUSED)) {
                                         observe(node.id(), false);
                                     }
                                 });

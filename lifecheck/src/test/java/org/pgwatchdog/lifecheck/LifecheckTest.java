@@ -233,6 +233,31 @@ class LifecheckTest {
         }
     }
 
+    /// A refused login proves nothing about that pgpool, and so nothing about the other one either.
+    @Test
+    void pgpoolThatTurnsTheQueryAwayDoesNotShowThatTheDatabasesAreBack() throws Exception {
+        try (PostgresServer server = PostgresServer.start()) {
+            Forwarder first = new Forwarder(0, server.port());
+            Forwarder second = new Forwarder(0, server.port());
+            try (Forwarder one = new Forwarder(0, first.port());
+                    Forwarder two = new Forwarder(0, second.port())) {
+                started(query(one.port(), two.port()));
+                await().until(() -> one.served() > 2 && two.served() > 2);
+                first.close();
+                second.close();
+                server.execute("ALTER ROLE trusting NOLOGIN");
+                await().during(Duration.ofMillis(2500)).until(reports::isEmpty);
+
+                try (Forwarder turningAway = new Forwarder(first.port(), server.port())) {
+                    await().until(() -> turningAway.served() > 0);
+                    await().during(Duration.ofSeconds(5))
+                            .atMost(Duration.ofSeconds(8))
+                            .until(reports::isEmpty);
+                }
+            }
+        }
+    }
+
     @Test
     void queryMethodMissesThePgpoolThatFailsAlone() throws Exception {
         try (PostgresServer server = PostgresServer.start();

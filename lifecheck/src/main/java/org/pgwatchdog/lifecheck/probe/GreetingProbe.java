@@ -16,6 +16,9 @@ public final class GreetingProbe {
     /// Length 8 and request code 80877103 (PostgreSQL frontend protocol, SSLRequest).
     static final byte[] SSL_REQUEST = {0, 0, 0, 8, 0x04, (byte) 0xd2, 0x16, 0x2f};
 
+    /// The only failure of [#findListener].
+    public static final ProbeOutcome REFUSED = new ProbeOutcome.Failed("refused");
+
     private final Duration limit;
 
     /// @param limit the time limit for connecting, and again for the answer
@@ -46,9 +49,7 @@ public final class GreetingProbe {
         try (Socket _ = ServerAddresses.connect(node.host(), node.pgpoolPort(), limit)) {
             return new ProbeOutcome.Answered();
         } catch (ServerAddresses.Unreached e) {
-            return e.failure() instanceof ConnectException
-                    ? new ProbeOutcome.Failed("refused")
-                    : new ProbeOutcome.Answered();
+            return e.failure() instanceof ConnectException ? REFUSED : new ProbeOutcome.Answered();
         } catch (IOException _) {
             return new ProbeOutcome.Answered();
         }
