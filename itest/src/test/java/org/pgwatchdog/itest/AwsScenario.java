@@ -107,8 +107,12 @@ abstract class AwsScenario implements ClusterScenario {
                 : Optional.of(code + " is not told " + count + " times: " + told);
     }
 
+    /// What the leader has told since, but for what comes late of an earlier takeover or fault.
     Optional<String> toldSince(long after) {
-        List<NodeEvent> told = since(after, "");
+        List<NodeEvent> told =
+                since(after, "").stream()
+                        .filter(event -> !event.code().matches(".*_DONE|PEER_VIP_(UN)?REACHABLE"))
+                        .toList();
         return told.isEmpty() ? Optional.empty() : Optional.of("told: " + told);
     }
 }
