@@ -40,7 +40,7 @@ final class Retirement {
     /// Ends a server in whose place the cluster wants another primary.
     Outcome replace(FencedServer server, boolean orderly) {
         DataDirectory data = server.data();
-        Optional<Postmaster> primary = server.primary();
+        Optional<Postmaster> primary = server.primary().filter(ProcessStat::isAlive);
         try {
             if (primary.isEmpty()) {
                 Optional<String> obstacle = Limited.files(DISK_MAX, () -> Obstacle.of(data));
@@ -138,7 +138,9 @@ final class Retirement {
     private Outcome kill(FencedServer server, Postmaster primary, Change mark) {
         server.ban(primary);
         alarm.wake();
-        if (!Limited.await(SUSPENSION_MAX, server::stands)) {
+        // One that ends by itself meanwhile never stands.
+        if (!Limited.await(
+                SUSPENSION_MAX, () -> server.stands() || !ProcessStat.isAlive(primary))) {
             return new Outcome.Failed(primary + " and its children cannot be suspended");
         }
         try {

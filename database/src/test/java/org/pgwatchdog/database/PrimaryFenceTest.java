@@ -137,6 +137,20 @@ class PrimaryFenceTest {
     }
 
     @Test
+    void aServerThatHasEndedSinceTheLastLookIsOnlyMarked(@TempDir Path list) throws Exception {
+        FencedServer seen = new FencedServer(1, new DataDirectory(server.dataDirectory()));
+        assertThat(seen.look()).isTrue();
+        server.stop("fast");
+
+        try (Alarm alarm = new Alarm()) {
+            assertThat(new Retirement(alarm, ServerList.open(list)).replace(seen, false))
+                    .isEqualTo(new Outcome.Stopped());
+        }
+
+        assertThat(server.dataDirectory().resolve("standby.signal")).exists();
+    }
+
+    @Test
     void aSuspendedPrimaryThatSomebodyStopsEndsAndIsHeldBackUntilItMayResume() throws Exception {
         fence.permit(Set.of(1), System.nanoTime());
         await().pollInterval(10, MILLISECONDS).until(() -> running().isEmpty());
