@@ -36,6 +36,7 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId></dependency>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>aws-standin</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.pgwatchdog</groupId><artifactId>pg-session</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -62,7 +63,6 @@
             <goals><goal>test-jar</goal></goals>
             <configuration>
               <includes>
-                <include>org/pgwatchdog/daemon/FreePorts*</include>
                 <include>org/pgwatchdog/daemon/Samples*</include>
                 <include>org/pgwatchdog/daemon/StartedDaemons*</include>
               </includes>

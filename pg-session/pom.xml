@@ -37,7 +37,7 @@
         <executions><execution><id>default-testCompile</id><configuration><skip>false</skip></configuration></execution></executions>
       </plugin>
       <plugin>
-        <!-- The PostgreSQL servers of tests (package testing), for the modules that log in to them. -->
+        <!-- The PostgreSQL servers and free ports of tests (package testing), for the other modules. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>

@@ -22,6 +22,7 @@
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>database</artifactId></dependency>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>pg-session</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
+    <dependency><groupId>org.pgwatchdog</groupId><artifactId>pg-session</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId><scope>test</scope></dependency>

@@ -29,6 +29,7 @@
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId></dependency>
     <dependency><groupId>org.tukaani</groupId><artifactId>xz</artifactId></dependency>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>aws-standin</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.pgwatchdog</groupId><artifactId>pg-session</artifactId><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
 

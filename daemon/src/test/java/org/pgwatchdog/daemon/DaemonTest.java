@@ -25,6 +25,7 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
+import org.pgwatchdog.session.testing.FreePorts;
 
 /// Whole nodes in this process, on loopback, with scripts for a virtual IP.
 class DaemonTest {

@@ -30,6 +30,7 @@ import org.pgwatchdog.awsstandin.world.WorldBuilder;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
+import org.pgwatchdog.session.testing.FreePorts;
 
 /// A whole node whose virtual IP is led by a stand-in for AWS.
 class DriftDaemonTest {

@@ -21,6 +21,7 @@ import org.pgwatchdog.awsstandin.imds.Announcement;
 import org.pgwatchdog.awsstandin.world.WorldBuilder;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
+import org.pgwatchdog.session.testing.FreePorts;
 
 /// Two nodes on instances of a stand-in for AWS, which announces their end.
 class HostEndingDaemonTest {

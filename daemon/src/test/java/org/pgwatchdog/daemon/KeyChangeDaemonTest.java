@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
+import org.pgwatchdog.session.testing.FreePorts;
 
 /// `wd_authkey` of a running cluster is changed by reloads, as docs/migration.md says. No node loses another.
 class KeyChangeDaemonTest {

@@ -27,6 +27,7 @@ import org.pgwatchdog.core.message.RecoveryPhase;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.legacy.ScriptedNative;
+import org.pgwatchdog.session.testing.FreePorts;
 
 /// One node of ours beside a scripted native, in the sequences of the captures.
 class LegacyAmongNativesTest {

@@ -13,6 +13,7 @@ import java.util.OptionalInt;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
+import org.pgwatchdog.session.testing.FreePorts;
 
 /// Whole nodes with `watchdog_protocol = '3'` in this process, on loopback, with scripts for a virtual IP:
 /// each keeps a file `vip-N` while it holds the address.

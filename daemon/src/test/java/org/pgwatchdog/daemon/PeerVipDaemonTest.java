@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
+import org.pgwatchdog.session.testing.FreePorts;
 
 /// Two nodes on loopback: the leader knows whether its peer is served through the virtual IP.
 class PeerVipDaemonTest {

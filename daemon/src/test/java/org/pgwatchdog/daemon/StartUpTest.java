@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.session.testing.FreePorts;
 
 /// What the daemon must not do before it is ready, because a host that comes back is missed that long.
 final class StartUpTest {

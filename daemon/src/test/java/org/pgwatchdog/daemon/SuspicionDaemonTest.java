@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
+import org.pgwatchdog.session.testing.FreePorts;
 
 /// Two nodes on loopback; the leader's heartbeats take a way that the test can cut.
 class SuspicionDaemonTest {

@@ -5,8 +5,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +28,7 @@ import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.session.PoolPassword;
+import org.pgwatchdog.session.testing.FreePorts;
 
 /// Three real PostgreSQL servers on loopback, each with a [Replication] beside it, and in place of the watchdogs a backend
 /// status that the test sets. Node 0 leads. The first server is the primary; the others begin with empty directories.
@@ -56,14 +55,7 @@ final class Trio implements AutoCloseable {
     private final Map<Integer, Replication> nodes = new ConcurrentHashMap<>();
 
     Trio(String... settings) throws Exception {
-        List<ServerSocket> free = new ArrayList<>();
-        for (int id : ALL) {
-            free.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            ports.add(free.get(id).getLocalPort());
-        }
-        for (ServerSocket socket : free) {
-            socket.close();
-        }
+        ALL.forEach(_ -> ports.add(FreePorts.next()));
         if (IS_ROOT) {
             Files.setOwner(
                     home,

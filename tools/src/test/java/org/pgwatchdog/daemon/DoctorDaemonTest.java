@@ -14,6 +14,7 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.doctor.Examination;
+import org.pgwatchdog.session.testing.FreePorts;
 
 /// A running service finds the tools, and makes the checks of `doctor` with them.
 final class DoctorDaemonTest {

@@ -23,7 +23,7 @@ import org.pgwatchdog.core.legacy.LegacyEvent.Failure;
 import org.pgwatchdog.core.legacy.message.LegacyMessage;
 import org.pgwatchdog.core.legacy.message.MemberIdentity;
 import org.pgwatchdog.core.legacy.message.PacketKind;
-import org.pgwatchdog.daemon.FreePorts;
+import org.pgwatchdog.session.testing.FreePorts;
 import org.pgwatchdog.wire.auth.AuthMethod;
 import org.pgwatchdog.wire.auth.PeerAuthentication;
 import org.pgwatchdog.wire.auth.WatchdogKey;

@@ -9,8 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PeerMessage;
-import org.pgwatchdog.daemon.FreePorts;
 import org.pgwatchdog.daemon.Samples;
+import org.pgwatchdog.session.testing.FreePorts;
 import org.pgwatchdog.wire.peer.PeerPacket;
 
 /// Bad connections on loopback: each fails alone.

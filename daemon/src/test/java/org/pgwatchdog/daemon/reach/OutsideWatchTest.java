@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.Partition;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.PartitionAction;
 import org.pgwatchdog.core.event.Event;
-import org.pgwatchdog.daemon.FreePorts;
+import org.pgwatchdog.session.testing.FreePorts;
 
 class OutsideWatchTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);

@@ -2,8 +2,6 @@ package org.pgwatchdog.session.testing;
 
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -155,18 +153,8 @@ final class PostgresHost implements AutoCloseable {
     }
 
     /// As many ports of 127.0.0.1 as a test may want servers.
-    static List<Integer> freePorts() throws IOException {
-        List<Integer> ports = new ArrayList<>();
-        List<ServerSocket> held = new ArrayList<>();
-        for (int count = 0; count < PORTS; count++) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            held.add(socket);
-            ports.add(socket.getLocalPort());
-        }
-        for (ServerSocket socket : held) {
-            socket.close();
-        }
-        return ports;
+    static List<Integer> freePorts() {
+        return Stream.generate(FreePorts::next).limit(PORTS).toList();
     }
 
     private static void delete(Path tree) throws IOException {

@@ -12,13 +12,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.bridge.conf.ConfConversion;
 import org.pgwatchdog.bridge.conf.ConversionResult;
+import org.pgwatchdog.session.testing.FreePorts;
 
 /// A configuration of 3.4, converted, started by a real Pgpool-II 4.3 with its own watchdog.
 class ConvertedConfTest {
-    private final int port = freePort();
-    private final int wdPort = freePort();
-    private final int otherPort = freePort();
-    private final int otherWdPort = freePort();
+    private final int port = FreePorts.next();
+    private final int wdPort = FreePorts.next();
+    private final int otherPort = FreePorts.next();
+    private final int otherWdPort = FreePorts.next();
 
     @Test
     void nativeKnowsTheSameNodesAndNoParameterIsForeignToIt() throws Exception {
@@ -110,21 +111,13 @@ class ConvertedConfTest {
         """
                 .formatted(
                         port,
-                        freePort(),
-                        freePort(),
+                        FreePorts.next(),
+                        FreePorts.next(),
                         wdPort,
-                        freePort(),
-                        freePort(),
+                        FreePorts.next(),
+                        FreePorts.next(),
                         otherPort,
                         otherWdPort)
                 .replace("@", directory.toString());
-    }
-
-    private static int freePort() {
-        try {
-            return Programs.freePort();
-        } catch (IOException none) {
-            throw new AssertionError("no free port", none);
-        }
     }
 }

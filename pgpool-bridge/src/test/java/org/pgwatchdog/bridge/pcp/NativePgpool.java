@@ -9,14 +9,15 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.pgwatchdog.session.testing.FreePorts;
 import org.pgwatchdog.wire.pcp.PcpAuthentication;
 
 /// A real Pgpool-II 4.3 in front of two backends, on free loopback ports. User `watch`, password
 /// `pcppass`.
 final class NativePgpool implements AutoCloseable {
     final Path directory = Programs.directory();
-    final int port = Programs.freePort();
-    final int pcpPort = Programs.freePort();
+    final int port = FreePorts.next();
+    final int pcpPort = FreePorts.next();
     final Path passfile = directory.resolve("pcppass");
     final Process process;
 

@@ -2,8 +2,6 @@ package org.pgwatchdog.bridge.pcp;
 
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -119,12 +117,6 @@ final class Programs {
                 process.destroyForcibly();
                 children.forEach(ProcessHandle::destroyForcibly);
             }
-        }
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

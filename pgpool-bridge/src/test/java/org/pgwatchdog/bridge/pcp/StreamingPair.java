@@ -11,12 +11,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.pgwatchdog.session.testing.FreePorts;
 
 /// A real PostgreSQL primary and its streaming standby on free loopback ports.
 final class StreamingPair implements AutoCloseable {
     private final Path directory = Programs.directory();
     private final List<Process> servers = new ArrayList<>();
-    final List<Integer> ports = List.of(Programs.freePort(), Programs.freePort());
+    final List<Integer> ports = List.of(FreePorts.next(), FreePorts.next());
 
     StreamingPair() throws IOException, InterruptedException {
         Path primary = directory.resolve("pg0");

@@ -9,8 +9,8 @@ import java.net.Socket;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.pgwatchdog.daemon.FreePorts;
 import org.pgwatchdog.daemon.client.Status;
+import org.pgwatchdog.session.testing.FreePorts;
 
 final class BackendAnswersTest {
     @Test

@@ -14,8 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pgwatchdog.daemon.FreePorts;
 import org.pgwatchdog.daemon.control.ControlSocketPath;
+import org.pgwatchdog.session.testing.FreePorts;
 
 class DoctorCommandTest {
     @TempDir Path directory;

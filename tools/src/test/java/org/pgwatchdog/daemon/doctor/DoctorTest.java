@@ -26,10 +26,10 @@ import org.pgwatchdog.awsstandin.fault.FaultMatch;
 import org.pgwatchdog.awsstandin.world.AddressRules;
 import org.pgwatchdog.awsstandin.world.InstanceRules;
 import org.pgwatchdog.awsstandin.world.NetworkInterface;
-import org.pgwatchdog.daemon.FreePorts;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
 import org.pgwatchdog.daemon.doctor.check.Result;
+import org.pgwatchdog.session.testing.FreePorts;
 import org.pgwatchdog.vip.aws.AnswerDevice;
 
 /// The doctor with the real SDK against the stand-in for AWS.

@@ -21,11 +21,11 @@ import org.pgwatchdog.awsstandin.world.World;
 import org.pgwatchdog.awsstandin.world.WorldBuilder;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.daemon.FreePorts;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.host.NodeSubject;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.daemon.wiring.VipWiring;
+import org.pgwatchdog.session.testing.FreePorts;
 import org.pgwatchdog.vip.Privilege;
 import org.pgwatchdog.vip.aws.AnswerDevice;
 

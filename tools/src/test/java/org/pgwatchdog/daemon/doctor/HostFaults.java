@@ -2,8 +2,8 @@ package org.pgwatchdog.daemon.doctor;
 
 import java.io.IOException;
 import java.util.List;
-import org.pgwatchdog.daemon.FreePorts;
 import org.pgwatchdog.daemon.doctor.check.Result;
+import org.pgwatchdog.session.testing.FreePorts;
 
 /// What can be wrong with this host and its neighbours.
 final class HostFaults {

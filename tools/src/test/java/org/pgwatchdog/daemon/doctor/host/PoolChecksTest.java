@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.daemon.FreePorts;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.Result;
 import org.pgwatchdog.daemon.wiring.VipWiring;
+import org.pgwatchdog.session.testing.FreePorts;
 
 class PoolChecksTest {
     private static final String HOOKS =

@@ -1,4 +1,4 @@
-package org.pgwatchdog.daemon;
+package org.pgwatchdog.session.testing;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
