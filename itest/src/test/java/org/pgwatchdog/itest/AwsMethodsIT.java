@@ -99,7 +99,7 @@ class AwsMethodsIT extends AwsScenario {
     @Test
     void withoutMetadataEverythingGoesOn() {
         everythingLeadsTo(leader);
-        long before = lastEvent();
+        long before = lastEventAfterQuiet();
 
         vpc.unplugMetadata();
         Await.during("nothing told", CHECK_INTERVAL.multipliedBy(2), () -> toldSince(before));

@@ -3,6 +3,7 @@ package org.pgwatchdog.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import org.pgwatchdog.itest.cluster.Mix;
 import org.pgwatchdog.itest.cluster.NodeEvent;
 import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.RunningCluster;
+import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Layout;
 
 /// Three of our nodes on instances of a VPC, with an AWS method and real pools; healthy before each
@@ -90,6 +92,20 @@ abstract class AwsScenario implements ClusterScenario {
         return ((JavaNode) leader).events().getLast().sequence();
     }
 
+    /// The same, once the news of an earlier takeover or fault has come: a peer reports an outage seconds later.
+    long lastEventAfterQuiet() {
+        Await.until(
+                "quiet",
+                NOTICE.multipliedBy(3),
+                () -> {
+                    NodeEvent last = ((JavaNode) leader).events().getLast();
+                    return last.at().plusSeconds(10).isBefore(Instant.now())
+                            ? Optional.empty()
+                            : Optional.of("told: " + last);
+                });
+        return lastEvent();
+    }
+
     /// What the leader has told with a code, or with any, after an event.
     List<NodeEvent> since(long after, String code) {
         return ((JavaNode) leader)
@@ -107,12 +123,8 @@ abstract class AwsScenario implements ClusterScenario {
                 : Optional.of(code + " is not told " + count + " times: " + told);
     }
 
-    /// What the leader has told since, but for what comes late of an earlier takeover or fault.
     Optional<String> toldSince(long after) {
-        List<NodeEvent> told =
-                since(after, "").stream()
-                        .filter(event -> !event.code().matches(".*_DONE|PEER_VIP_(UN)?REACHABLE"))
-                        .toList();
+        List<NodeEvent> told = since(after, "");
         return told.isEmpty() ? Optional.empty() : Optional.of("told: " + told);
     }
 }
