@@ -140,7 +140,7 @@ final class Keeper implements AutoCloseable {
         if (step == Upkeep.Step.REST) {
             tidySlots(view, own);
         } else if (!closed) {
-            take(step, new Repairs.Basis(own, source.report(), failoverOrders));
+            take(step, new Repairs.Basis(own, source.report(), source.history(), failoverOrders));
         }
     }
 

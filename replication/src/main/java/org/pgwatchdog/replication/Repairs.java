@@ -1,14 +1,13 @@
 package org.pgwatchdog.replication;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Optional;
-import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
+import org.pgwatchdog.replication.rules.WalHistory;
 
 /// Takes the steps that [Upkeep] names for one database, and says in the events what it does. One thread.
 final class Repairs {
@@ -17,17 +16,18 @@ final class Repairs {
     private final Databases databases;
     private final Cluster cluster;
     private final int backend;
+    private final Rebuild rebuild;
 
     /// The slot that it had from somebody else. Left there, it would fill the primary's disk.
     private String formerSlot = "";
 
     private int toldSource = -1;
-    private volatile boolean fetching;
 
     /// What a step was decided on.
     ///
+    /// @param history the WAL of the primary
     /// @param failoverOrders [Database#failoverOrders] before both reports
-    record Basis(Report own, Report primary, long failoverOrders) {}
+    record Basis(Report own, Report primary, WalHistory history, long failoverOrders) {}
 
     Repairs(ReplicationPlan plan, Database database, Databases databases, Cluster cluster) {
         this.plan = plan;
@@ -35,11 +35,12 @@ final class Repairs {
         this.databases = databases;
         this.cluster = cluster;
         this.backend = database.member().backend();
+        this.rebuild = new Rebuild(this, database, databases, cluster);
     }
 
     /// Whether a copy is under way.
     boolean isFetching() {
-        return fetching;
+        return rebuild.isFetching();
     }
 
     void take(Upkeep.Step step, Basis basis) throws StepFailure {
@@ -54,15 +55,15 @@ final class Repairs {
                 unlessOutdated(basis, database::demote);
             }
             case FOLLOW -> follow(basis);
-            case REWIND -> rewind(basis);
-            case COPY -> copy(basis);
+            case REWIND -> rebuild.rewind(basis);
+            case COPY -> rebuild.copy(basis);
             case ATTACH -> setAttached(true, "follows the primary, and is attached again");
             case DETACH -> setAttached(false, "is detached until it follows the primary");
         }
     }
 
     /// A failover that has begun meanwhile has other plans for the database.
-    private void unlessOutdated(Basis basis, Database.Change change) throws StepFailure {
+    void unlessOutdated(Basis basis, Database.Change change) throws StepFailure {
         database.change(() -> {
             if (database.failoverOrders() == basis.failoverOrders()) {
                 change.make();
@@ -70,7 +71,7 @@ final class Repairs {
         });
     }
 
-    private void start(boolean mayResume) throws StepFailure {
+    void start(boolean mayResume) throws StepFailure {
         try {
             database.server().start(mayResume);
         } catch (IOException e) {
@@ -97,7 +98,7 @@ final class Repairs {
     }
 
     /// Gets it a slot on the primary, and tries its login there before anything is changed.
-    private Upstream admitted(Basis basis) throws StepFailure {
+    Upstream admitted(Basis basis) throws StepFailure {
         int primary = basis.primary().backend();
         Upstream upstream = database.upstream(primary, Slots.of(backend));
         try {
@@ -134,118 +135,6 @@ final class Repairs {
         }
     }
 
-    private void rewind(Basis basis) throws StepFailure {
-        int primary = basis.primary().backend();
-        Upstream upstream = admitted(basis);
-        Upstream source =
-                new Upstream(
-                        upstream.conninfo()
-                                + " dbname="
-                                + ReplicationPlan.DATABASE
-                                + " target_session_attrs=read-write",
-                        "",
-                        upstream.password());
-        Reply _ = databases.send(Order.of(Order.Kind.CHECKPOINT, primary)).orThrow();
-        LocalServer server = database.server();
-        unlessOutdated(
-                basis,
-                () -> {
-                    tell(
-                            true,
-                            "has writes that backend "
-                                    + primary
-                                    + " never got: rewinding it from "
-                                    + basis.own().position());
-                    try {
-                        database.repair(() -> {
-                            server.stop();
-                            rewindStopped(basis, source, upstream);
-                        });
-                    } finally {
-                        if (!server.isHalfRewound()) {
-                            start(false);
-                        }
-                    }
-                    tell(false, "is rewound");
-                });
-    }
-
-    private void rewindStopped(Basis basis, Upstream source, Upstream upstream) throws StepFailure {
-        try {
-            database.server().rehearseRewind(source);
-        } catch (IOException e) {
-            // It is not refused for good if the primary has failed, or somebody has started it.
-            throw isStillPrimary(basis) && !database.server().runs()
-                    ? new StepFailure(
-                            Trouble.needsCopy(
-                                    Trouble.Code.REWIND_REFUSED,
-                                    backend,
-                                    "it has writes that the primary never got, and is left as it is: "
-                                            + e.getMessage()))
-                    : StepFailure.of(e);
-        }
-        if (!isStillPrimary(basis)) {
-            throw StepFailure.of("it is not rewound, because the primary no longer answers");
-        }
-        try {
-            database.server().rewind(source, upstream);
-        } catch (IOException e) {
-            if (database.server().isHalfRewound()) {
-                tell(true, "is unusable: " + e.getMessage());
-            }
-            throw StepFailure.of(e);
-        }
-    }
-
-    private boolean isStillPrimary(Basis basis) {
-        Report now = databases.look(basis.primary().backend());
-        return now.is(Report.State.PRIMARY)
-                && now.timeline() == basis.primary().timeline()
-                && cluster.view().primary() == now.backend();
-    }
-
-    private void copy(Basis basis) throws StepFailure {
-        int primary = basis.primary().backend();
-        LocalServer server = database.server();
-        Upstream upstream = admitted(basis);
-        long bytes = databases.send(Order.of(Order.Kind.CHECKPOINT, primary)).orThrow().bytes();
-        unlessOutdated(
-                basis,
-                () -> {
-                    tell(
-                            false,
-                            "gets a new copy of backend " + primary + ", " + (bytes >> 20) + " MB");
-                    fetching = true;
-                    try {
-                        database.repair(() -> {
-                            Optional<Path> old =
-                                    server.copy(
-                                            upstream,
-                                            basis.primary().server().version(),
-                                            bytes,
-                                            () -> isStillPrimary(basis));
-                            tell(
-                                    false,
-                                    "is copied"
-                                            + old.map(path ->
-                                                            "; its old files are in "
-                                                                    + path
-                                                                    + " until you remove them")
-                                                    .orElse(""));
-                        });
-                    } catch (IOException e) {
-                        throw new StepFailure(
-                                Trouble.Code.COPY_FAILED,
-                                "the copy failed, and its files are as they were: "
-                                        + e.getMessage(),
-                                "correct that, then: pgwatchdog database copy " + backend);
-                    } finally {
-                        fetching = false;
-                    }
-                    start(false);
-                });
-    }
-
     private void setAttached(boolean attached, String done) throws StepFailure {
         Optional<String> refusal = cluster.setAttached(backend, attached);
         if (refusal.isPresent()) {
@@ -256,7 +145,7 @@ final class Repairs {
         tell(!attached, done);
     }
 
-    private void tell(boolean warning, String text) {
+    void tell(boolean warning, String text) {
         cluster.tell(warning, "backend " + backend + " " + text);
     }
 }
