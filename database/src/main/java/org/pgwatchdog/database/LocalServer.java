@@ -26,6 +26,8 @@ public final class LocalServer {
     private static final int SIGHUP = 1;
 
     private final DataDirectory data;
+    private final String name;
+    private final Path stateDirectory;
     private final Path unfinished;
     private final Path copyOrder;
     private final ServerLog log;
@@ -53,7 +55,8 @@ public final class LocalServer {
     /// @param backend its number in pgpool.conf
     /// @param stateDirectory keeps what must outlive this process
     public LocalServer(int backend, Path dataDirectory, Path stateDirectory) {
-        String name = "backend-" + backend;
+        this.name = "backend-" + backend;
+        this.stateDirectory = stateDirectory;
         this.data = new DataDirectory(dataDirectory);
         this.unfinished = stateDirectory.resolve(name + ".rewinding");
         this.copyOrder = stateDirectory.resolve(name + ".copy-order");
@@ -62,6 +65,11 @@ public final class LocalServer {
 
     public DataDirectory data() {
         return data;
+    }
+
+    /// A file or directory in the state directory that belongs to this server.
+    Path stateFile(String suffix) {
+        return stateDirectory.resolve(name + suffix);
     }
 
     /// Looks at it. May be called during a step.

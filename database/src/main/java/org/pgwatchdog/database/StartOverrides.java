@@ -1,0 +1,107 @@
+package org.pgwatchdog.database;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/// Temporary lines at the end of `postgresql.auto.conf` that make a start as a standby safe.
+///
+/// A second file lists the lines, because `ALTER SYSTEM` removes comments and so could erase any other mark. The lines have
+/// the form in which `ALTER SYSTEM` writes them. `primary-fence.sh` writes both files in the same way.
+record StartOverrides(DataDirectory data) {
+    /// The file that lists the temporary lines.
+    static final String LIST = "pgwatchdog.overrides";
+
+    /// With these lines a standby replays only the WAL in its own `pg_wal`.
+    static final List<String> ISOLATION =
+            List.of(line("primary_conninfo", ""), line("restore_command", ""));
+
+    /// The keeper and an order of the leader may change the files at the same time.
+    private static final Object LOCK = new Object();
+
+    static String line(String name, String value) {
+        return name + " = '" + value + "'";
+    }
+
+    /// Whether the server is kept from both the archive and streaming replication.
+    boolean isolates() throws IOException {
+        return read(LIST).containsAll(ISOLATION);
+    }
+
+    /// Adds those of the lines that are not in force yet.
+    void add(List<String> lines) throws IOException {
+        synchronized (LOCK) {
+            List<String> listed = read(LIST);
+            List<String> auto = read(HostFiles.AUTO);
+            for (String line : lines) {
+                if (listed.contains(line)) {
+                    removeLast(auto, line);
+                } else {
+                    listed.add(line);
+                }
+                auto.add(line);
+            }
+            if (!lines.isEmpty()) {
+                write(LIST, listed);
+                write(HostFiles.AUTO, auto);
+            }
+        }
+    }
+
+    /// Removes the lines that matter only at the moment of the start.
+    void removeAllButIsolation() throws IOException {
+        remove(line -> !ISOLATION.contains(line));
+    }
+
+    /// Removes all temporary lines.
+    void removeAll() throws IOException {
+        remove(_ -> true);
+    }
+
+    private void remove(Predicate<String> unwanted) throws IOException {
+        if (read(LIST).stream().noneMatch(unwanted)) {
+            return;
+        }
+        synchronized (LOCK) {
+            List<String> listed = read(LIST);
+            List<String> auto = read(HostFiles.AUTO);
+            listed.stream().filter(unwanted).forEach(line -> removeLast(auto, line));
+            write(HostFiles.AUTO, auto);
+            listed.removeIf(unwanted);
+            if (listed.isEmpty()) {
+                Files.deleteIfExists(data.path().resolve(LIST));
+                Disk.sync(data.path());
+            } else {
+                write(LIST, listed);
+            }
+        }
+    }
+
+    private static void removeLast(List<String> lines, String line) {
+        int index = lines.lastIndexOf(line);
+        if (index >= 0) {
+            lines.remove(index);
+        }
+    }
+
+    /// ISO 8859-1 preserves every byte, whatever the encoding of the file is.
+    private List<String> read(String name) throws IOException {
+        Path file = data.path().resolve(name);
+        try {
+            return new ArrayList<>(Files.readAllLines(file, StandardCharsets.ISO_8859_1));
+        } catch (NoSuchFileException _) {
+            return new ArrayList<>();
+        }
+    }
+
+    private void write(String name, List<String> lines) throws IOException {
+        String text = lines.stream().map(line -> line + "\n").collect(Collectors.joining());
+        boolean _ = Disk.replace(data.path(), name, text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+}

@@ -1,0 +1,139 @@
+package org.pgwatchdog.database;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/// Finds the end of the WAL in `pg_wal` without a running server. Reads a few pages only, because a failover waits for it.
+///
+/// Each page begins with its own LSN, which distinguishes it from a page of a recycled or preallocated segment. The layout
+/// of page and record headers is the same from PostgreSQL 9.5 to 18. Checksums of records are not verified.
+record WalFiles(DataDirectory data) {
+    private static final int PAGE_ADDRESS = 8;
+    private static final int REMAINING_LENGTH = 16;
+    private static final int SEGMENT_SIZE = 32;
+    private static final int PAGE_SIZE = 36;
+    private static final int SHORT_HEADER = 24;
+    private static final int LONG_HEADER = 40;
+    private static final int RECORD_HEADER = 24;
+
+    /// A segment that holds the WAL which its name promises.
+    ///
+    /// @param start the LSN of its first byte
+    record Segment(Path file, long start, int size, int pageSize) {}
+
+    /// The segments of one timeline, the newest first. Recycled and preallocated files are left out.
+    List<Segment> segments(long timeline) throws IOException {
+        List<Segment> found = new ArrayList<>();
+        for (Path file : files(timeline)) {
+            segment(file).ifPresent(found::add);
+        }
+        return found;
+    }
+
+    /// An upper bound for the end of the last complete record on this timeline. It is exact unless that record is damaged
+    /// or is followed by an incomplete one that began on an earlier page.
+    ///
+    /// @return empty if there is no segment of this timeline
+    OptionalLong end(long timeline) throws IOException {
+        for (Path file : files(timeline)) {
+            Optional<Segment> segment = segment(file);
+            if (segment.isPresent()) {
+                return OptionalLong.of(end(segment.get()));
+            }
+        }
+        return OptionalLong.empty();
+    }
+
+    private List<Path> files(long timeline) throws IOException {
+        List<Path> files = new ArrayList<>();
+        String names = "%08X".formatted(timeline) + "[0-9A-F]".repeat(16);
+        try (DirectoryStream<Path> found =
+                Files.newDirectoryStream(data.path().resolve("pg_wal"), names)) {
+            found.forEach(files::add);
+        }
+        files.sort(Comparator.reverseOrder());
+        return files;
+    }
+
+    private static Optional<Segment> segment(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file)) {
+            ByteBuffer header = read(channel, 0, LONG_HEADER);
+            String name = String.valueOf(file.getFileName());
+            int size = header.getInt(SEGMENT_SIZE);
+            int pageSize = header.getInt(PAGE_SIZE);
+            long start =
+                    (Long.parseLong(name.substring(8, 16), 16) << 32)
+                            + Long.parseLong(name.substring(16), 16) * size;
+            boolean valid =
+                    pageSize >= 1 << 10
+                            && pageSize <= 1 << 16
+                            && size >= pageSize
+                            && header.getLong(PAGE_ADDRESS) == start;
+            return valid ? Optional.of(new Segment(file, start, size, pageSize)) : Optional.empty();
+        } catch (NoSuchFileException _) {
+            return Optional.empty(); // A running server has recycled it meanwhile.
+        }
+    }
+
+    private static long end(Segment segment) throws IOException {
+        try (FileChannel channel = FileChannel.open(segment.file())) {
+            int written = 0;
+            int unwritten = segment.size() / segment.pageSize();
+            while (unwritten - written > 1) {
+                int middle = (written + unwritten) / 2;
+                long offset = (long) middle * segment.pageSize();
+                if (read(channel, offset, SHORT_HEADER).getLong(PAGE_ADDRESS)
+                        == segment.start() + offset) {
+                    written = middle;
+                } else {
+                    unwritten = middle;
+                }
+            }
+            long offset = (long) written * segment.pageSize();
+            ByteBuffer page = read(channel, offset, segment.pageSize());
+            return segment.start() + offset + used(page, offset == 0 ? LONG_HEADER : SHORT_HEADER);
+        }
+    }
+
+    /// How many bytes of the last page belong to complete records. PostgreSQL fills the rest of a page with zeros.
+    private static long used(ByteBuffer page, int header) {
+        long next = aligned(header + Integer.toUnsignedLong(page.getInt(REMAINING_LENGTH)));
+        if (next > page.capacity()) {
+            return 0;
+        }
+        while (next < page.capacity()) {
+            long length = Integer.toUnsignedLong(page.getInt((int) next));
+            if (length < RECORD_HEADER || next + length > page.capacity()) {
+                break;
+            }
+            next = aligned(next + length);
+        }
+        return next == header ? 0 : next;
+    }
+
+    private static long aligned(long offset) {
+        return (offset + 7) & ~7L;
+    }
+
+    /// Bytes past the end of the file read as zeros.
+    private static ByteBuffer read(FileChannel channel, long offset, int length)
+            throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.nativeOrder());
+        int count = 0;
+        while (bytes.hasRemaining() && count >= 0) {
+            count = channel.read(bytes, offset + bytes.position());
+        }
+        return bytes;
+    }
+}
