@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.FailoverLimits;
+import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
 import org.slf4j.Logger;
@@ -62,6 +64,15 @@ public final class Replication implements AutoCloseable {
 
     /// @param servers the databases of this host, by their numbers
     public Replication(ReplicationPlan plan, Map<Integer, LocalServer> servers, Cluster cluster) {
+        this(plan, FailoverLimits.NONE, servers, cluster);
+    }
+
+    /// The same with limits for automatic failovers.
+    public Replication(
+            ReplicationPlan plan,
+            FailoverLimits limits,
+            Map<Integer, LocalServer> servers,
+            Cluster cluster) {
         this.plan = plan;
         this.cluster = cluster;
         this.databases = new Databases(plan, servers, cluster);
@@ -259,6 +270,13 @@ public final class Replication implements AutoCloseable {
                 .filter(text -> !text.isEmpty())
                 .map(text ->
                         text + "; to accept the loss of rows: pgwatchdog database promote --force");
+    }
+
+    /// What an automatic failover would do now. Does not block.
+    ///
+    /// @param reports the result of [#reports]
+    public Forecast forecast(List<Report> reports) {
+        return new Forecast(cluster.view().primary(), -1, 0, false, "SKELETON", List.of());
     }
 
     /// A recent report of each database, for a status. Waits half a second at most.

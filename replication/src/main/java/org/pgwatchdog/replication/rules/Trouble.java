@@ -28,7 +28,17 @@ public record Trouble(Code code, String cause, String remedy) {
         COPY_FAILED,
         NOT_SYNCHRONOUS,
         UNUSED_SLOT,
-        STEP_FAILED
+        STEP_FAILED,
+        REPLAY_PAUSED,
+        REPLAY_BLOCKED,
+        COMMITS_WAIT,
+        WAL_STALLED,
+        CONFIGURATION_ERROR,
+        PENDING_RESTART,
+        SETTINGS_DIFFER,
+        RECOVERY_TARGET,
+        ARCHIVER_FAILING,
+        UNARCHIVED_WAL
     }
 
     /// A trouble that only a new copy of the primary ends.

@@ -1,0 +1,36 @@
+package org.pgwatchdog.replication.rules;
+
+import java.util.List;
+
+/// What an automatic failover would do if the primary's host were lost now.
+///
+/// @param primary the current primary; negative if there is none
+/// @param successor the standby that would be promoted; negative if none would be
+/// @param lossBytes how much of the primary's WAL the best standby has not received; zero if there is no standby
+/// @param synchronous whether synchronous replication ensures that this WAL holds no acknowledged commit
+/// @param obstacle why the failover would fail, as a sentence without a final period; empty if it would succeed
+/// @param warnings problems that would delay the failover, or that would surface after it
+public record Forecast(
+        int primary,
+        int successor,
+        long lossBytes,
+        boolean synchronous,
+        String obstacle,
+        List<Warning> warnings) {
+    /// A problem of one backend.
+    public record Warning(int backend, Trouble trouble) {}
+
+    public Forecast {
+        warnings = List.copyOf(warnings);
+    }
+
+    /// Whether a standby would be promoted and could then commit.
+    public boolean isReady() {
+        return obstacle.isEmpty();
+    }
+
+    /// The same forecast with an obstacle that lies outside the databases.
+    public Forecast blockedBy(String reason) {
+        return new Forecast(primary, -1, lossBytes, synchronous, reason, warnings);
+    }
+}
