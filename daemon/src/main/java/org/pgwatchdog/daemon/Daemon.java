@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon;
 
+import org.pgwatchdog.database.StandbyStart;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -190,6 +191,8 @@ public final class Daemon {
     }
 
     private static List<PrimaryFence.Server> serversToFence(WatchdogSettings settings) {
+        StandbyStart.setManaged(
+                settings.control().stateDirectory(), settings.replication().managed());
         if (!settings.bridge().primaryFencing() || !hasLeases(settings)) {
             PrimaryFence.forget(settings.control().stateDirectory());
             return List.of();

@@ -21,6 +21,7 @@ public record ControlFile(String systemId, int state, WalPosition checkpoint) {
     private static final int SHUT_DOWN = 1;
     private static final int SHUT_DOWN_IN_RECOVERY = 2;
     private static final int SHUTTING_DOWN = 3;
+    private static final int IN_CRASH_RECOVERY = 4;
     private static final int IN_PRODUCTION = 6;
 
     static ControlFile of(Path dataDirectory) throws IOException {
@@ -41,6 +42,11 @@ public record ControlFile(String systemId, int state, WalPosition checkpoint) {
     /// Whether the server has shut down in order, as a primary or as a standby.
     public boolean isShutDown() {
         return state == SHUT_DOWN || state == SHUT_DOWN_IN_RECOVERY;
+    }
+
+    /// Whether the server has replayed no other server's WAL since it last ran as a primary.
+    boolean isOfPrimary() {
+        return isPrimaryAtWork() || state == SHUT_DOWN || state == IN_CRASH_RECOVERY;
     }
 
     /// Whether it has started as a primary, and has not shut down yet.

@@ -31,6 +31,8 @@ public record DataDirectory(Path path) {
     private static final String HELD_BACK = "held back by pgwatchdog\n";
     private static final String RECOVERY = "recovery.signal";
 
+    private static final int SIGHUP = 1;
+
     private static final String PROCESS = "postmaster.pid";
 
     /// The lines of that file with the port, the directory of the socket, and what the server is doing.
@@ -124,6 +126,14 @@ public record DataDirectory(Path path) {
         long pid = line(1).map(DataDirectory::number).orElse(0L);
         // A server in single-user mode has a minus before its id. It has no clients.
         return pid > 1 ? running(pid) : Optional.empty();
+    }
+
+    /// Has the server read its configuration again, if it runs.
+    void reload() throws IOException {
+        postmaster()
+                .ifPresent(running -> {
+                    int _ = new SystemCalls(0).kill(running.pid(), SIGHUP);
+                });
     }
 
     /// Removes the file with the process id, as a server does that shuts down. Only if no child of it runs any more.

@@ -1,10 +1,12 @@
 package org.pgwatchdog.database;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
@@ -23,7 +25,6 @@ public final class LocalServer {
     private static final Duration QUESTION_MAX = Duration.ofSeconds(10);
     private static final Duration DISK_SLOW = Duration.ofMillis(500);
     private static final Duration DISK_MAX = Duration.ofSeconds(20);
-    private static final int SIGHUP = 1;
 
     private final DataDirectory data;
     private final String name;
@@ -31,7 +32,13 @@ public final class LocalServer {
     private final Path unfinished;
     private final Path copyOrder;
     private final ServerLog log;
+    private final StopNote stopNote;
+    private final StartOverrides overrides;
+    private volatile @Nullable Recorded recorded;
     private @Nullable Reading reading;
+
+    /// What `pg_controldata` printed for this content of `pg_control`.
+    private record Recorded(ByteBuffer file, ControlData data) {}
 
     private record Reading(Future<Condition> task, long begun) {}
 
@@ -61,6 +68,8 @@ public final class LocalServer {
         this.unfinished = stateDirectory.resolve(name + ".rewinding");
         this.copyOrder = stateDirectory.resolve(name + ".copy-order");
         this.log = new ServerLog(data, stateDirectory.resolve(name + ".log"));
+        this.stopNote = new StopNote(stateDirectory, backend);
+        this.overrides = new StartOverrides(data);
     }
 
     public DataDirectory data() {
@@ -108,6 +117,37 @@ public final class LocalServer {
         return Files.exists(unfinished);
     }
 
+    /// Whether it was pgwatchdog that shut the server down last, in order to start it again.
+    public boolean awaitsRestart() {
+        return stopNote.exists();
+    }
+
+    /// Whether it is a former primary that has been kept from the archive and from streaming replication since.
+    public boolean isIsolated() throws IOException {
+        return overrides.isolates();
+    }
+
+    /// How far its WAL goes, by its files. Blocks for a few seconds at most.
+    public StoredWal storedWal() throws IOException {
+        return Limited.files(QUESTION_MAX, () -> StoredWal.read(data, controlData().position()));
+    }
+
+    /// The values that `max_connections` and similar parameters must at least have for it to replay its WAL.
+    public Map<String, Long> requiredLimits() throws IOException {
+        return controlData().limits();
+    }
+
+    private ControlData controlData() throws IOException {
+        ByteBuffer file =
+                ByteBuffer.wrap(Files.readAllBytes(data.path().resolve("global/pg_control")));
+        Recorded last = recorded;
+        if (last == null || !last.file().equals(file)) {
+            last = new Recorded(file, PostgresPrograms.of(data).controlData());
+            recorded = last;
+        }
+        return last.data();
+    }
+
     private Condition read() throws IOException {
         if (data.isEmpty()) {
             return new Condition(
@@ -146,10 +186,27 @@ public final class LocalServer {
         }
     }
 
-    /// Starts it as a standby, unless it runs.
+    /// Starts it as a standby, unless it runs. A former primary is isolated until [#receiveFrom] names a source.
     ///
     /// @param mayResume whether it is the primary still, so that `primary_fencing` may make it one again
     public void start(boolean mayResume) throws IOException {
+        start(mayResume, List.of());
+    }
+
+    /// Restarts a standby without its `restore_command`, until [#restoreArchiveAccess].
+    public void restartWithoutArchive() throws IOException {
+        stop();
+        start(false, List.of(StartOverrides.NO_ARCHIVE));
+    }
+
+    /// Whether its startup process has been waiting for one `restore_command` for longer than this.
+    public boolean waitsForArchive(Duration limit) throws IOException {
+        return data.postmaster()
+                .filter(it -> RestoreCommands.runsLongerThan(it, limit))
+                .isPresent();
+    }
+
+    private void start(boolean mayResume, List<String> more) throws IOException {
         if (data.runs()) {
             return;
         }
@@ -158,12 +215,62 @@ public final class LocalServer {
         } else if (!data.isMarkedStandby()) {
             data.markStandby();
         }
+        new TimelineReservation(data).removeUnused();
+        if (overrides.isolates()) {
+            overrides.removeAllButIsolation();
+        } else {
+            overrides.removeAll();
+        }
+        overrides.add(StandbyStart.overrides(data));
+        overrides.add(more);
         long logged = log.length();
         CommandOutcome outcome = PostgresPrograms.of(data).start(log.target(), START_MAX);
         if (!data.runs()) {
             throw new IOException(
                     log.lastError(logged).orElseGet(() -> PostgresPrograms.complaint(outcome)));
         }
+        tidyAfterStart();
+    }
+
+    /// Removes what only the start needed, whoever has started the server. It must be running.
+    public void tidyAfterStart() throws IOException {
+        if (!(stopNote.exists() || overrides.exist()) || !data.runs() || data.isShuttingDown()) {
+            return;
+        }
+        stopNote.remove();
+        overrides.removeAllButIsolation();
+    }
+
+    /// Gives it its `restore_command` back, and ends the isolation of a former primary. Call this only if it streams from the
+    /// primary, or if it is or is about to be the primary itself.
+    public void restoreArchiveAccess() throws IOException {
+        if (overrides.exist()) {
+            overrides.removeAll();
+            data.reload();
+        }
+    }
+
+    /// Keeps the next promotion from choosing a timeline number that is in use. Only for a server without a WAL archive.
+    ///
+    /// @param own its current timeline
+    /// @param highest the highest number that any server is known to have used
+    public void reserveTimelines(long own, long highest) throws IOException {
+        new TimelineReservation(data).reserve(own, highest);
+    }
+
+    /// Promotes a standby that does not accept connections, and waits a while for the result.
+    public void promote(Duration limit) throws IOException {
+        CommandOutcome _ = PostgresPrograms.of(data).promote(limit);
+    }
+
+    /// Kills all its processes. One that hangs in a write never returns to its client.
+    public void terminate() throws IOException {
+        Processes processes = new Processes();
+        data.postmaster()
+                .ifPresent(running -> {
+                    processes.killChildren(running);
+                    processes.kill(running);
+                });
     }
 
     /// Shuts it down in order, and has it start as a standby next time.
@@ -172,6 +279,7 @@ public final class LocalServer {
             return;
         }
         data.markStandby();
+        stopNote.write(data);
         if (data.runs()) {
             CommandOutcome outcome = PostgresPrograms.of(data).stop(STOP_MAX);
             if (data.runs()) {
@@ -186,16 +294,20 @@ public final class LocalServer {
         return HostFiles.conninfo(data, upstream);
     }
 
-    /// Tells it where to receive from. PostgreSQL 13 and later take that up at once, 12 at its next start.
+    /// Tells it where to receive from. PostgreSQL 13 and later take that up at once, 12 at its next start. A source
+    /// ends the isolation of a former primary, so the caller must have compared the two.
     ///
     /// @return whether that is new to it
     public boolean receiveFrom(Upstream upstream) throws IOException {
+        if (overrides.isolates()) {
+            if (upstream.conninfo().isEmpty()) {
+                return false;
+            }
+            overrides.removeAll();
+        }
         boolean changed = HostFiles.write(data, data.path(), upstream);
         // Also ends its pause between two attempts.
-        data.postmaster()
-                .ifPresent(running -> {
-                    int _ = new SystemCalls(0).kill(running.pid(), SIGHUP);
-                });
+        data.reload();
         return changed;
     }
 

@@ -168,7 +168,9 @@ final class Lookout {
                             : ServerList.Last.FORMER);
         } else if (server.standby().isPresent()) {
             if (server.data().isHeldBack()) {
-                heldBack.put(server.backend(), PostgresPrograms.of(server.data()).position());
+                heldBack.put(
+                        server.backend(),
+                        PostgresPrograms.of(server.data()).controlData().position());
             }
             list.remove(server.data());
         } else if (!server.isAllowed()) {

@@ -26,6 +26,10 @@ final class PostgresPrograms {
     /// For a program that only reads a file.
     private static final Duration READING_MAX = Duration.ofSeconds(5);
 
+    /// For programs that log in. Each has a time limit of its own; the operator's limits are meant for applications.
+    private static final String SESSION =
+            "-c statement_timeout=0 -c lock_timeout=0";
+
     private static final Pattern ERROR = Pattern.compile("\\b(error|fatal|ERROR|FATAL): +");
 
     private final CommandRunner runner = new CommandRunner();
@@ -111,9 +115,9 @@ final class PostgresPrograms {
         }
     }
 
-    /// How far the server had come when it last wrote that down.
-    WalPosition position() throws IOException {
-        return WalPosition.ofControlData(
+    /// What `pg_controldata` says.
+    ControlData controlData() throws IOException {
+        return ControlData.parse(
                 run("pg_controldata", List.of("-D", data.path().toString()), "", READING_MAX));
     }
 
@@ -166,6 +170,9 @@ final class PostgresPrograms {
     private CommandLine command(Path program, List<String> arguments) throws IOException {
         String name = String.valueOf(program.getFileName());
         Map<String, String> environment = Map.of("LC_ALL", "C");
+        if (name.equals("psql") || name.equals("pg_basebackup") || name.equals("pg_rewind")) {
+            environment = Map.of("LC_ALL", "C", "PGOPTIONS", SESSION);
+        }
         if (!"root".equals(System.getProperty("user.name"))) {
             return new CommandLine(name, program, arguments, environment);
         }

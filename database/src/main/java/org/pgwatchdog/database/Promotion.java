@@ -63,6 +63,9 @@ final class Promotion {
     }
 
     private Optional<String> promote() throws IOException {
+        // With its restore_command the server finds out which timeline numbers are in use.
+        new StartOverrides(data).removeAll();
+        data.reload();
         CommandOutcome outcome = PostgresPrograms.of(data).promote(PROMOTION_MAX);
         return outcome.succeeded()
                 ? Optional.empty()

@@ -18,9 +18,11 @@ record StartOverrides(DataDirectory data) {
     /// The file that lists the temporary lines.
     static final String LIST = "pgwatchdog.overrides";
 
+    /// With this line a standby does not use the WAL archive.
+    static final String NO_ARCHIVE = line("restore_command", "");
+
     /// With these lines a standby replays only the WAL in its own `pg_wal`.
-    static final List<String> ISOLATION =
-            List.of(line("primary_conninfo", ""), line("restore_command", ""));
+    static final List<String> ISOLATION = List.of(line("primary_conninfo", ""), NO_ARCHIVE);
 
     /// The keeper and an order of the leader may change the files at the same time.
     private static final Object LOCK = new Object();
@@ -34,7 +36,11 @@ record StartOverrides(DataDirectory data) {
         return read(LIST).containsAll(ISOLATION);
     }
 
-    /// Adds those of the lines that are not in force yet.
+    boolean exist() {
+        return Files.exists(data.path().resolve(LIST));
+    }
+
+    /// Appends the lines, each only once.
     void add(List<String> lines) throws IOException {
         synchronized (LOCK) {
             List<String> listed = read(LIST);
@@ -54,7 +60,7 @@ record StartOverrides(DataDirectory data) {
         }
     }
 
-    /// Removes the lines that matter only at the moment of the start.
+    /// Removes the lines that matter only at the moment of the start. The others would be undone by a reload.
     void removeAllButIsolation() throws IOException {
         remove(line -> !ISOLATION.contains(line));
     }

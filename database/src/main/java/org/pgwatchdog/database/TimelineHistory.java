@@ -32,6 +32,15 @@ public final class TimelineHistory {
                 .toList();
     }
 
+    /// Whether a timeline with this history passes through an earlier position, and has begun before a later LSN.
+    public static boolean leads(List<WalPosition> history, WalPosition from, long to) {
+        return !history.isEmpty()
+                && history.getLast().offset() < to
+                && history.stream()
+                        .anyMatch(end ->
+                                end.timeline() == from.timeline() && end.offset() >= from.offset());
+    }
+
     /// The ancestors of a timeline in this data directory; none if its history file is missing.
     static List<WalPosition> read(DataDirectory data, long timeline) throws IOException {
         try {

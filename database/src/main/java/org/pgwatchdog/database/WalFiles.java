@@ -55,6 +55,19 @@ record WalFiles(DataDirectory data) {
         return OptionalLong.empty();
     }
 
+    /// The timelines that have a history file, the highest number first.
+    List<Long> timelinesWithHistory() throws IOException {
+        List<Long> timelines = new ArrayList<>();
+        String names = "[0-9A-F]".repeat(8) + ".history";
+        try (DirectoryStream<Path> found =
+                Files.newDirectoryStream(data.path().resolve("pg_wal"), names)) {
+            found.forEach(file ->
+                    timelines.add(Long.parseLong(String.valueOf(file.getFileName()), 0, 8, 16)));
+        }
+        timelines.sort(Comparator.reverseOrder());
+        return timelines;
+    }
+
     private List<Path> files(long timeline) throws IOException {
         List<Path> files = new ArrayList<>();
         String names = "%08X".formatted(timeline) + "[0-9A-F]".repeat(16);

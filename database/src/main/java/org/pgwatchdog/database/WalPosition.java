@@ -5,8 +5,8 @@ import java.util.Comparator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A place in the write-ahead log. Of two servers, the one with the greater position has the newer data: each promotion
-/// begins a new timeline with a higher number.
+/// A position in the WAL. The natural order, by timeline and then by LSN, is meaningful only within the history of one server.
+/// To compare two servers, their timeline histories are needed.
 ///
 /// @param timeline the timeline
 /// @param offset the byte in it (LSN)

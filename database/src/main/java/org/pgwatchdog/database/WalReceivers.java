@@ -24,7 +24,7 @@ final class WalReceivers {
                 .anyMatch(ProcessHandle::destroy);
     }
 
-    private static String titleOf(ProcessHandle process) {
+    static String titleOf(ProcessHandle process) {
         try {
             Path file = ProcessStat.file(process.pid(), "cmdline");
             return Files.readString(file, StandardCharsets.ISO_8859_1).replace('\0', ' ').strip();

@@ -93,19 +93,57 @@ is_to_stop() {
     return 1
 } 2>/dev/null
 
-start() {
+# Adds a temporary line to the configuration, as StartOverrides does. pgwatchdog removes it again.
+override() {
+    grep -qxF "$1" "$data/pgwatchdog.overrides" 2>/dev/null && return
+    # The first newline ends a last line that lacks its own.
+    [ -z "$(tail -c 1 "$data/postgresql.auto.conf" 2>/dev/null)" ] || echo >>"$data/postgresql.auto.conf"
+    for file in pgwatchdog.overrides postgresql.auto.conf; do
+        (umask 077 && echo "$1" >>"$data/$file") && sync "$data/$file" "$data" || exit 1
+    done
+}
+
+# With manage_replication, a former primary replays only its own WAL until pgwatchdog has compared it with the current
+# primary, and a recovery target that a restore has left behind has no effect (StandbyStart).
+prepare_standby() {
+    if [ ! -e "$state/manage-replication" ] || [ ! -e "$data/standby.signal" ] || [ -e "$data/recovery.signal" ]; then
+        return 0
+    fi
+    # The state in pg_control: shut down, shutting down, in crash recovery or in production.
+    case $(od -An -t d4 -j 16 -N 4 "$data/global/pg_control" | tr -d ' ') in
+        1 | 3 | 4 | 6)
+            if [ ! -e "$data/backup_label" ]; then
+                override "primary_conninfo = ''"
+                override "restore_command = ''"
+            fi
+            ;;
+    esac
+    for name in recovery_target recovery_target_lsn recovery_target_name recovery_target_time recovery_target_xid; do
+        if grep -qiE "^[[:space:]]*${name}[[:space:]=]+'?[^[:space:]=']" "$data/postgresql.auto.conf" 2>/dev/null; then
+            override "$name = ''"
+        fi
+    done
+}
+
+# Has the server start as a standby unless it may be the primary.
+choose_role() {
     if cat "$state"/backend-*.rewinding 2>/dev/null | grep -qxF "$data"; then
         echo "pg_rewind has not finished in $data, so PostgreSQL must not start; see pgwatchdog status"
         exit 1
     fi
     version=$(cat "$data/PG_VERSION") || exit 0
     if [ "${version%%.*}" -lt 12 ] || [ -e "$data/standby.signal" ] || [ -e "$data/recovery.signal" ]; then
-        exit 0
+        return 0
+    fi
+    if cat "$state"/backend-*.restarting 2>/dev/null | grep -qxF "$data"; then
+        echo "pgwatchdog was restarting this server as a standby: PostgreSQL starts as one"
+        mark_standby "$data" ""
+        return
     fi
     if is_listed "replaced $data"; then
         echo "another server is the primary now: PostgreSQL starts as a standby"
         mark_standby "$data" ""
-        exit
+        return
     fi
     if is_listed "primary $data"; then
         read_permit
@@ -122,7 +160,6 @@ start() {
     esac
     echo "PostgreSQL starts as a standby, until pgwatchdog knows that no other server has replaced it"
     hold_back "$data"
-    exit
 }
 
 guard() {
@@ -173,7 +210,7 @@ case $action in
             exec setpriv --reuid="$(stat -c %u "$data")" --regid="$(stat -c %g "$data")" --clear-groups \
                 /bin/sh "$0" start "$state" "$data"
         fi
-        start
+        choose_role && prepare_standby
         ;;
     guard)
         me=$1

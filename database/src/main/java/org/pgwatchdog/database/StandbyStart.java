@@ -1,0 +1,83 @@
+package org.pgwatchdog.database;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Makes the start of a server as a standby safe, with temporary settings ([StartOverrides]). Blocks, with a limit.
+///
+/// - A former primary is kept from the archive and from streaming replication. Otherwise it could switch to a newer timeline
+///   before it has replayed its own WAL, and keep data pages that belong to an abandoned history.
+/// - A hot standby refuses to start if a parameter such as `max_connections` is lower than its WAL requires.
+/// - A recovery target that a restore has left behind would stop replay, or promote the server.
+public final class StandbyStart {
+    private static final Logger LOG = LoggerFactory.getLogger(StandbyStart.class);
+
+    /// While this file is in the state directory, `primary-fence.sh` and the fence prepare their starts in the same way.
+    private static final String MARKER = "manage-replication";
+
+    /// The recovery parameters, with the values that let a standby follow its primary without end.
+    public static final Map<String, String> RECOVERY_DEFAULTS =
+            Map.of(
+                    "recovery_target", "",
+                    "recovery_target_lsn", "",
+                    "recovery_target_name", "",
+                    "recovery_target_time", "",
+                    "recovery_target_xid", "",
+                    "recovery_target_timeline", "latest");
+
+    private StandbyStart() {}
+
+    /// Records whether a pgwatchdog on this host will compare and release former primaries (`manage_replication`). If none
+    /// will, they must not be isolated.
+    public static void setManaged(Path stateDirectory, boolean managed) {
+        try {
+            if (managed) {
+                Disk.note(stateDirectory.resolve(MARKER), "");
+            } else {
+                Files.deleteIfExists(stateDirectory.resolve(MARKER));
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot record in state_dir whether manage_replication is on", e);
+        }
+    }
+
+    static boolean isManaged(Path stateDirectory) {
+        return Files.exists(stateDirectory.resolve(MARKER));
+    }
+
+    /// Whether the server last ran as a primary, or has been isolated since. A new base backup has the primary's `pg_control`.
+    static boolean wasPrimary(DataDirectory data) throws IOException {
+        return new StartOverrides(data).isolates()
+                || (data.control().isOfPrimary()
+                        && !Files.exists(data.path().resolve("backup_label")));
+    }
+
+    /// The lines that the next start needs. The server may still be running.
+    static List<String> overrides(DataDirectory data) throws IOException {
+        List<String> lines =
+                new ArrayList<>(wasPrimary(data) ? StartOverrides.ISOLATION : List.of());
+        ServerSettings settings = new ServerSettings(data);
+        try {
+            for (Map.Entry<String, Long> limit :
+                    PostgresPrograms.of(data).controlData().limits().entrySet()) {
+                if (Long.parseLong(settings.value(limit.getKey())) < limit.getValue()) {
+                    lines.add(StartOverrides.line(limit.getKey(), limit.getValue().toString()));
+                }
+            }
+            for (Map.Entry<String, String> target : RECOVERY_DEFAULTS.entrySet()) {
+                if (!settings.value(target.getKey()).equals(target.getValue())) {
+                    lines.add(StartOverrides.line(target.getKey(), target.getValue()));
+                }
+            }
+        } catch (IOException | NumberFormatException e) {
+            LOG.debug("cannot read the settings; the start will fail with the reason", e);
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,25 @@
+package org.pgwatchdog.database;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// A durable note that pgwatchdog itself has shut a server down and means to start it again as a standby. Without it, such a
+/// server would look like one that an operator has stopped. `primary-fence.sh` reads it, too.
+record StopNote(Path file) {
+    StopNote(Path stateDirectory, int backend) {
+        this(stateDirectory.resolve("backend-" + backend + ".restarting"));
+    }
+
+    void write(DataDirectory data) throws IOException {
+        Disk.note(file, data.path().toRealPath() + "\n");
+    }
+
+    boolean exists() {
+        return Files.exists(file);
+    }
+
+    void remove() throws IOException {
+        Files.deleteIfExists(file);
+    }
+}
