@@ -17,6 +17,11 @@ public interface Cluster {
     /// Whether a pgwatchdog belongs on the host of this backend, running or not.
     boolean hasDaemon(int backend);
 
+    /// Whether the pgwatchdog on the host of this backend was heard a moment ago, so that it will answer an order.
+    default boolean isHostAlive(int backend) {
+        return false;
+    }
+
     /// Sends an order to the node that carries it out ([Order.Kind#isForLeader]).
     ///
     /// @return empty if there is no connection to such a node

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -32,10 +33,16 @@ final class Database implements AutoCloseable {
     /// For each order to promote; the next one waits again.
     private static final Duration REPLAY = Duration.ofSeconds(2);
 
+    /// How long queries may delay the replay of a standby that is to be promoted.
+    private static final Duration QUERY_GRACE = Duration.ofMillis(500);
+
     private static final Duration PROMOTION = Duration.ofSeconds(5);
 
     /// A server that is no primary after this time has been restarted, and has forgotten the order.
     private static final Duration PROMOTION_FORGOTTEN = Duration.ofMinutes(1);
+
+    /// For a checkpoint, and for reading the sizes of all files.
+    private static final Duration SLOW = Order.Kind.CHECKPOINT.limit().dividedBy(2);
 
     /// For a statement that writes a file.
     private static final Duration WRITE = Duration.ofSeconds(3);
@@ -43,14 +50,13 @@ final class Database implements AutoCloseable {
     /// From this version on PostgreSQL takes up a new `primary_conninfo` without a restart.
     private static final int RELOADS = 13;
 
+    /// From this version on it takes up a new `restore_command` without a restart.
+    private static final int RELOADS_RESTORE_COMMAND = 14;
+
     private final ReplicationPlan plan;
     private final ReplicationPlan.Member member;
     private final Optional<LocalServer> local;
     private final Sql sql;
-
-    /// For what takes long, so that reports do not wait for it.
-    private final Sql slow;
-
     private final Questions questions;
     private final Examination examination;
     private final ReentrantLock changing = new ReentrantLock();
@@ -72,7 +78,6 @@ final class Database implements AutoCloseable {
         this.member = member;
         this.local = local;
         this.sql = new Sql(this::logins, local.isPresent());
-        this.slow = new Sql(this::logins, false);
         this.questions = new Questions(plan, member.backend(), sql, this::managedConninfo);
         this.examination = new Examination(questions, local);
     }
@@ -176,7 +181,8 @@ final class Database implements AutoCloseable {
                     return new Reply(Trouble.NONE, "", report, history, 0, false);
                 }
                 case CHECKPOINT -> {
-                    long bytes = checkpoint();
+                    checkpoint();
+                    long bytes = size();
                     return new Reply(Trouble.NONE, "", report(), WalHistory.NONE, bytes, false);
                 }
                 case ADMIT -> makeSlots(List.of(plan.member(order.other()).backend()));
@@ -184,10 +190,8 @@ final class Database implements AutoCloseable {
                 case DEMOTE -> change(this::demote);
                 case CUT_OFF -> change(this::cutOff);
                 case CATCH_UP -> change(() -> receiveFrom(upstream(order.other(), "")));
-                case FOLLOW ->
-                        change(() ->
-                                receiveFrom(upstream(order.other(), Slots.of(member.backend()))));
-                case PROMOTE -> change(this::promote);
+                case FOLLOW -> change(() -> followSuccessor(order.other()));
+                case PROMOTE -> change(() -> promote(order.other()));
                 case REJOIN, COPY, REPLACE_PRIMARY, SWITCH_OVER ->
                         throw StepFailure.of(
                                 "no pgwatchdog on the host of backend "
@@ -245,9 +249,31 @@ final class Database implements AutoCloseable {
         server().start(false);
     }
 
+    /// Restarts a standby whose replay cannot go on. The start raises the settings that are too low.
+    void restart(Report before) throws StepFailure, IOException {
+        if (before.has(Flag.RESTORE_HANGS)) {
+            try {
+                server().restartWithoutArchive();
+            } finally {
+                promoting = false;
+            }
+        } else {
+            demote();
+        }
+    }
+
     private void cutOff() throws StepFailure, IOException, SessionException {
-        Report before = questions.report();
+        Report before = questions.freshReport();
         if (!before.is(Report.State.STANDBY)) {
+            return;
+        }
+        if (before.has(Flag.RELOAD_FAILS)) {
+            // It will connect again, but not to a primary that is gone.
+            sql.ask("SELECT pg_terminate_backend(pid) FROM pg_stat_wal_receiver");
+            boolean _ =
+                    Pace.until(
+                            CUT_OFF,
+                            () -> report().receiver().activity() == Report.Activity.ABSENT);
             return;
         }
         if (before.server().version() < RELOADS
@@ -263,14 +289,39 @@ final class Database implements AutoCloseable {
         }
     }
 
+    /// With synchronous replication the new primary commits nothing until a standby streams, and the WAL receiver starts only
+    /// after all WAL has been replayed.
+    private void followSuccessor(int primary) throws StepFailure, IOException, SessionException {
+        receiveFrom(upstream(primary, Slots.of(member.backend())));
+        Report now = report();
+        if (now.has(Flag.REPLAY_BLOCKED) && !now.server().synchronousNames().isBlank()) {
+            terminateQueries();
+        }
+    }
+
+    /// Terminates the sessions of a standby that may hold up its replay.
+    void terminateQueries() throws SessionException {
+        sql.ask(
+                "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_type = 'client backend'"
+                        + " AND xact_start IS NOT NULL AND application_name NOT LIKE 'pgwatchdog%'");
+    }
+
+    /// Whether it is a former primary that has not been compared with the current one yet.
+    boolean isIsolated() {
+        return local.isPresent() && report().has(Flag.ISOLATED);
+    }
+
     /// Points a standby at a source.
     void receiveFrom(Upstream upstream) throws StepFailure, IOException, SessionException {
         int version =
                 local.isPresent()
                         ? local.get().data().version()
                         : questions.report().server().version();
+        boolean released =
+                local.isPresent() && local.get().isIsolated() && !upstream.conninfo().isEmpty();
         boolean changed = write(upstream);
-        if (version < RELOADS && changed) {
+        if ((version < RELOADS && (changed || !runsWith(upstream)))
+                || (version < RELOADS_RESTORE_COMMAND && released)) {
             if (local.isEmpty()) {
                 throw new StepFailure(
                         Trouble.Code.NOT_STREAMING,
@@ -282,6 +333,16 @@ final class Database implements AutoCloseable {
             }
         }
         cutOffInFile = false;
+    }
+
+    /// False if an earlier restart for this source was interrupted.
+    private boolean runsWith(Upstream upstream) {
+        try {
+            String wanted = local.map(it -> it.conninfo(upstream)).orElse(upstream.conninfo());
+            return sql.ask("SHOW primary_conninfo").getFirst().getFirst().equals(wanted);
+        } catch (SessionException _) {
+            return true; // It is starting, and so has just read the file.
+        }
     }
 
     /// @return whether that may be new to it
@@ -297,11 +358,17 @@ final class Database implements AutoCloseable {
     }
 
     /// Only a standby that has replayed all is told to: a promotion that takes long cannot be called back.
-    private void promote() throws StepFailure, SessionException {
-        if (!isPromoting() && !questions.isPrimary()) {
-            sql.ask("SELECT CASE WHEN pg_is_wal_replay_paused() THEN pg_wal_replay_resume() END");
-            if (!Pace.until(REPLAY, questions::hasReplayedAll)) {
-                throw StepFailure.of("backend " + member.backend() + " is still replaying its log");
+    ///
+    /// @param highestTimeline the highest number that another server is known to have used
+    private void promote(int highestTimeline) throws StepFailure, IOException, SessionException {
+        Report before = report();
+        if (before.is(Report.State.STARTING) && before.has(Flag.ISOLATED)) {
+            promoteWithoutSql();
+        } else if (!isPromoting() && !questions.isPrimary()) {
+            finishReplay(before);
+            if (local.isPresent()) {
+                local.get().restoreArchiveAccess();
+                reserveTimelines(before.timeline(), highestTimeline);
             }
             promotingSince = System.nanoTime();
             promoting = true;
@@ -329,6 +396,41 @@ final class Database implements AutoCloseable {
         cutOffInFile = false;
     }
 
+    /// A former primary that accepts no connections has all WAL that there is, so it needs no preparation.
+    private void promoteWithoutSql() throws StepFailure, IOException {
+        promotingSince = System.nanoTime();
+        promoting = true;
+        server().restoreArchiveAccess();
+        server().promote(PROMOTION);
+    }
+
+    private void finishReplay(Report before) throws StepFailure, IOException, SessionException {
+        if (before.has(Flag.NEEDS_RESTART)) {
+            restart(before);
+        } else if (before.has(Flag.REPLAY_PAUSED)) {
+            sql.ask("SELECT pg_wal_replay_resume()");
+        }
+        if (Pace.until(QUERY_GRACE, questions::hasReplayedAll)) {
+            return;
+        }
+        terminateQueries();
+        if (!Pace.until(REPLAY, questions::hasReplayedAll)) {
+            throw StepFailure.of("backend " + member.backend() + " is still replaying its WAL");
+        }
+    }
+
+    /// With an archive, PostgreSQL finds the numbers in use there, and a number that is missing in the archive would hide all
+    /// later timelines from a restore.
+    private void reserveTimelines(long own, long highest) throws StepFailure, SessionException {
+        if (highest > own && sql.ask("SHOW archive_mode").getFirst().getFirst().equals("off")) {
+            try {
+                server().reserveTimelines(own, highest);
+            } catch (IOException e) {
+                LOG.warn("backend {} may reuse a timeline ID: {}", member.backend(), e.toString());
+            }
+        }
+    }
+
     private void makeSlots(List<Integer> standbys) throws SessionException {
         String names =
                 standbys.stream()
@@ -350,20 +452,27 @@ final class Database implements AutoCloseable {
     }
 
     /// Until its first checkpoint, a promoted server shows `pg_rewind` its old timeline.
-    ///
-    /// @return the size of its databases
-    private long checkpoint() throws SessionException {
-        Duration limit = Order.Kind.CHECKPOINT.limit().dividedBy(2);
-        slow.ask("CHECKPOINT", limit);
+    void checkpoint() throws SessionException {
+        askSlowly("CHECKPOINT");
+    }
+
+    /// The size of its databases.
+    private long size() throws SessionException {
         return Long.parseLong(
-                slow.ask("SELECT sum(pg_database_size(oid)) FROM pg_database", limit)
+                askSlowly("SELECT sum(pg_database_size(oid)) FROM pg_database")
                         .getFirst()
                         .getFirst());
+    }
+
+    /// Uses a session of its own, so that neither reports nor another slow query wait for it.
+    private List<List<String>> askSlowly(String query) throws SessionException {
+        try (Sql session = new Sql(this::logins, false)) {
+            return session.ask(query, SLOW);
+        }
     }
 
     @Override
     public void close() {
         sql.close();
-        slow.close();
     }
 }

@@ -8,8 +8,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Upkeep;
 
@@ -20,13 +22,21 @@ final class Databases implements AutoCloseable {
     private final Map<Integer, Database> direct = new TreeMap<>();
     private final Map<Integer, Keeper> keepers = new TreeMap<>();
     private final Map<Integer, Seen> seen = new ConcurrentHashMap<>();
-    private volatile Report lastPrimary = Report.unknown(-1);
+
+    /// The highest timeline that each server is known to have used.
+    private final Map<Integer, Long> timelines = new ConcurrentHashMap<>();
+
+    private final AtomicReference<Seen> lastPrimary =
+            new AtomicReference<>(new Seen(Report.unknown(-1), 0));
 
     private record Seen(Report report, long at) {}
 
     /// @param servers the databases of this host, by their numbers
-
-    Databases(ReplicationPlan plan, Map<Integer, LocalServer> servers, Cluster cluster) {
+    Databases(
+            ReplicationPlan plan,
+            FailoverLimits limits,
+            Map<Integer, LocalServer> servers,
+            Cluster cluster) {
         this.cluster = cluster;
         for (ReplicationPlan.Member member : plan.members()) {
             int id = member.backend();
@@ -36,6 +46,7 @@ final class Databases implements AutoCloseable {
                     id,
                     new Keeper(
                             plan,
+                            limits,
                             database,
                             this,
                             cluster,
@@ -65,11 +76,16 @@ final class Databases implements AutoCloseable {
     }
 
     Reply send(Order order) {
+        long sent = System.nanoTime();
         Reply reply =
                 (isHere(order.backend()) ? Optional.<Reply>empty() : cluster.send(order))
                         .orElseGet(() -> carryOutHere(order));
         if (reply.succeeded() || order.kind() == Order.Kind.LOOK) {
             note(reply.succeeded() ? reply.report() : Report.unknown(order.backend()));
+        }
+        Reply.LastPrimary told = reply.lastPrimary();
+        if (told != null) {
+            notePrimary(told.report(), sent - TimeUnit.MILLISECONDS.toNanos(told.ageMillis()));
         }
         return reply;
     }
@@ -89,18 +105,70 @@ final class Databases implements AutoCloseable {
             keeper.order(order.kind() == Order.Kind.COPY ? Upkeep.Order.COPY : Upkeep.Order.FOLLOW);
             return keeper.complete(Reply.of(database.report()));
         }
-        Reply reply = keeper.complete(database.carryOut(order));
+        Reply reply =
+                mayFollow(database, order)
+                        ? keeper.complete(database.carryOut(order))
+                        : Reply.failed(
+                                order.backend(),
+                                "backend "
+                                        + order.backend()
+                                        + " has been a primary, and may have WAL that backend "
+                                        + order.other()
+                                        + " lacks");
         if (order.kind() == Order.Kind.FOLLOW) {
             keeper.hurry();
         }
-        return reply;
+        Seen primary = lastPrimary.get();
+        return primary.report().backend() < 0 || reply.report().is(Report.State.PRIMARY)
+                ? reply
+                : reply.with(
+                        new Reply.LastPrimary(
+                                primary.report(), Pace.since(primary.at()).toMillis()));
+    }
+
+    /// A former primary is compared with its new source here, because a leader of an earlier release does not do that.
+    private boolean mayFollow(Database database, Order order) {
+        boolean follows = order.kind() == Order.Kind.FOLLOW || order.kind() == Order.Kind.CATCH_UP;
+        if (!follows || !database.isIsolated()) {
+            return true;
+        }
+        Report own = database.report();
+        Reply source = send(Order.of(Order.Kind.INSPECT, order.other()));
+        return source.report().is(Report.State.PRIMARY)
+                && own.timeline() != source.report().timeline()
+                && !source.history().hasLeft(own, source.report());
     }
 
     private void note(Report report) {
         seen.put(report.backend(), new Seen(report, System.nanoTime()));
         if (report.is(Report.State.PRIMARY) && report.backend() == cluster.view().primary()) {
-            lastPrimary = report;
+            notePrimary(report, System.nanoTime());
         }
+        // What the files of a failed primary show must count even if its host falls silent next.
+        lastPrimary.updateAndGet(last -> new Seen(last.report().advancedTo(report), last.at()));
+        noteTimeline(report.backend(), report.timeline());
+    }
+
+    private void notePrimary(Report report, long at) {
+        lastPrimary.updateAndGet(last ->
+                last.report().backend() < 0 || at - last.at() > 0
+                        ? new Seen(report.advancedTo(last.report()), at)
+                        : new Seen(last.report().advancedTo(report), last.at()));
+        noteTimeline(report.backend(), report.timeline());
+    }
+
+    /// That server has used this timeline, or may have.
+    void noteTimeline(int backend, long timeline) {
+        timelines.merge(backend, timeline, Math::max);
+    }
+
+    /// The highest timeline that a server other than this one is known to have used.
+    long highestTimelineBesides(int backend) {
+        return timelines.entrySet().stream()
+                .filter(entry -> entry.getKey() != backend)
+                .mapToLong(Map.Entry::getValue)
+                .max()
+                .orElse(0);
     }
 
     Report look(int backend) {
@@ -148,9 +216,9 @@ final class Databases implements AutoCloseable {
                 .map(Seen::report);
     }
 
-    /// The last report of the cluster's primary, however old.
+    /// The last report of the cluster's primary that this node or another one has seen, however old.
     Report lastPrimary() {
-        return lastPrimary;
+        return lastPrimary.get().report();
     }
 
     @Override

@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.command.time.Waits;
-import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
 
@@ -36,6 +36,7 @@ final class Failover {
     /// @param mayAttach false within the cluster's own failover, behind which an attachment would wait
     Failover(
             ReplicationPlan plan,
+            FailoverLimits limits,
             Databases databases,
             Cluster cluster,
             Succession.Wish wish,
@@ -43,13 +44,22 @@ final class Failover {
         this.databases = databases;
         this.cluster = cluster;
         this.wish = wish;
-        this.succession = new Succession(plan.names(), wish);
+        this.succession = new Succession(plan.names(), wish, limits);
         this.mayAttach = mayAttach;
+        if (wish.lost() >= 0 && !cluster.hasDaemon(wish.lost())) {
+            succession.unfenced();
+        }
     }
 
     /// Has it wait only a moment for the primary and for detached backends, because they have failed.
     Failover inAHurry() {
         grace = Duration.ofMillis(50);
+        return this;
+    }
+
+    /// Has it lose no WAL at all, because an operator has asked for the change.
+    Failover planned() {
+        succession.planned();
         return this;
     }
 
@@ -70,29 +80,39 @@ final class Failover {
             if (hopeless
                     || Pace.since(start).compareTo(limit) > 0
                     || Thread.currentThread().isInterrupted()) {
-                return Reply.failed(
-                        -1,
-                        "no standby is promoted: "
-                                + (hopeless
-                                        ? "none that has enough is attached"
-                                        : step instanceof Succession.Step.Wait(String reason)
-                                                ? reason
-                                                : obstacle));
+                return Reply.failed(-1, "no standby is promoted: " + whyNotDone(step));
             }
             take(step);
         }
         return Reply.failed(-1, "no standby is promoted: this node is not the leader");
     }
 
-    /// Looks at the databases and decides as if the primary were dead, but takes no step. Java needs some tenths of a second
-    /// for the first use of all that, which clients would wait otherwise.
-    void rehearse() {
-        look();
-        reports.replaceAll((id, report) ->
-                id == wish.lost()
-                        ? report.with(Report.State.CRASHED_PRIMARY)
-                        : report.withoutSource(Report.Activity.ABSENT));
-        var _ = succession.next(Duration.ZERO, cluster.view(), reports.values());
+    /// @param next the step that there is no time or no permission for
+    private String whyNotDone(Succession.Step next) {
+        String step =
+                switch (next) {
+                    case Succession.Step.Wait(String reason) -> reason;
+                    case Succession.Step.Done _ -> "";
+                    case Succession.Step.Demote(int backend) ->
+                            "backend " + backend + " still runs as a primary";
+                    case Succession.Step.CutOff(List<Integer> backends) ->
+                            "the WAL receivers of backends " + backends + " have not stopped yet";
+                    case Succession.Step.CatchUp(int backend, int source) ->
+                            "backend "
+                                    + backend
+                                    + " has not received the last WAL from backend "
+                                    + source
+                                    + " yet";
+                    case Succession.Step.Promote(int backend) ->
+                            "the promotion of backend " + backend + " has not finished yet";
+                    case Succession.Step.Attach(int backend) ->
+                            "backend "
+                                    + backend
+                                    + " has the most WAL, and has to be attached first";
+                };
+        return next instanceof Succession.Step.Wait || obstacle.isEmpty()
+                ? step
+                : step + " (" + obstacle + ")";
     }
 
     private void take(Succession.Step step) {
@@ -111,7 +131,10 @@ final class Failover {
             case Succession.Step.CatchUp(int backend, int source) -> catchUp(backend, source);
             case Succession.Step.Promote(int backend) -> {
                 promoted = true;
-                if (!heard(databases.send(Order.of(Order.Kind.PROMOTE, backend)))) {
+                long highest = databases.highestTimelineBesides(backend);
+                long own = Objects.requireNonNull(reports.get(backend)).timeline();
+                databases.noteTimeline(backend, Math.max(own, highest) + 1);
+                if (!heard(databases.send(Order.of(Order.Kind.PROMOTE, backend, (int) highest)))) {
                     lookAgain();
                 }
             }
@@ -135,7 +158,11 @@ final class Failover {
     /// Each look waits longer than the last for those that have failed: they may be back.
     private void look() {
         ClusterView view = cluster.view();
-        reports = databases.lookAtAll(id -> id == wish.lost() || !view.isAttached(id), grace);
+        // Only its own host knows how much WAL the lost primary has.
+        boolean told = cluster.isHostAlive(wish.lost());
+        reports =
+                databases.lookAtAll(id -> id == wish.lost() ? !told : !view.isAttached(id), grace);
+        succession.primaryWasLast(databases.lastPrimary());
         grace = grace.compareTo(Order.Kind.LOOK.limit()) < 0 ? grace.multipliedBy(4) : grace;
     }
 
@@ -145,12 +172,10 @@ final class Failover {
     }
 
     private void catchUp(int backend, int source) {
-        WalPosition goal = Objects.requireNonNull(reports.get(source)).position();
+        Report goal = Objects.requireNonNull(reports.get(source));
         boolean done =
                 heard(databases.send(Order.of(Order.Kind.CATCH_UP, backend, source)))
-                        && Pace.until(
-                                CATCH_UP,
-                                () -> databases.look(backend).position().compareTo(goal) >= 0);
+                        && Pace.until(CATCH_UP, () -> databases.look(backend).hasAllOf(goal));
         if (done) {
             notes.add("it got the last writes from backend " + source);
         } else {
@@ -169,6 +194,7 @@ final class Failover {
         List<CompletableFuture<Reply>> told =
                 reports.values().stream()
                         .filter(one -> one.is(Report.State.STANDBY) && one.receiver().isCutOff())
+                        .filter(Objects.requireNonNull(reports.get(primary))::hasAllOf)
                         .map(one ->
                                 databases.post(Order.of(Order.Kind.FOLLOW, one.backend(), primary)))
                         .toList();
@@ -183,6 +209,11 @@ final class Failover {
                                             + reply.report().backend()
                                             + " does not follow: "
                                             + reply.failure()));
+        }
+        if (promoted && succession.lossBytes() > 0) {
+            notes.add(
+                    succession.lossBytes()
+                            + " bytes of the old primary's WAL had not reached any standby");
         }
         notes.addFirst(
                 "backend "

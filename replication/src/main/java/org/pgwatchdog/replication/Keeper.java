@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -45,10 +46,12 @@ final class Keeper implements AutoCloseable {
     private volatile boolean closed;
     private volatile long changedAt = started;
     private Object lastSeen = "";
+    private List<Trouble> toldWarnings = List.of();
 
     /// @param responsible whether this node is to keep the database now
     Keeper(
             ReplicationPlan plan,
+            FailoverLimits limits,
             Database database,
             Databases databases,
             Cluster cluster,
@@ -65,8 +68,9 @@ final class Keeper implements AutoCloseable {
                         new Upkeep.Means(
                                 database.member().name(),
                                 database.local().isPresent(),
-                                plan.autoCopy()));
-        this.repairs = new Repairs(plan, database, databases, cluster);
+                                plan.autoCopy()),
+                        limits);
+        this.repairs = new Repairs(plan, limits, database, databases, cluster);
         this.thread = Thread.ofPlatform().daemon().name("keeper-" + backend).unstarted(this::run);
     }
 
@@ -132,6 +136,8 @@ final class Keeper implements AutoCloseable {
         Upkeep.Step step =
                 upkeep.next(Pace.since(started), view, own, source.report(), source.history());
         publish();
+        tellNewWarnings(own);
+        repairs.removeStartOverrides(own);
         Object seen = List.of(view, own.state(), own.receiver().source());
         if (!seen.equals(lastSeen)) {
             lastSeen = seen;
@@ -182,6 +188,19 @@ final class Keeper implements AutoCloseable {
                                 + ", so that it does not fill the disk: its standby is gone, or too far behind");
             }
         }
+    }
+
+    /// A blocked replay comes and goes with ordinary queries, so it is shown only in the status.
+    private void tellNewWarnings(Report own) {
+        if (!own.answers()) {
+            return;
+        }
+        List<Trouble> warnings = own.details().warnings();
+        warnings.stream()
+                .filter(one -> one.code() != Trouble.Code.REPLAY_BLOCKED)
+                .filter(one -> !toldWarnings.contains(one) && !one.equals(trouble))
+                .forEach(one -> cluster.tell(true, "backend " + backend + ": " + one));
+        toldWarnings = warnings;
     }
 
     private synchronized void publish() {

@@ -28,7 +28,7 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         CUT_OFF(10),
         /// Receive from the other backend, which is a standby.
         CATCH_UP(10),
-        /// Become the primary.
+        /// Become the primary. The other number is the highest timeline that another server is known to have used.
         PROMOTE(10),
         /// Receive from the other backend, which has just become the primary.
         FOLLOW(10),

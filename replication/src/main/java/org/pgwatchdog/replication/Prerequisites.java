@@ -77,7 +77,7 @@ public final class Prerequisites {
         this.server = server;
         String names = SETTINGS.stream().map(Sql::literal).collect(Collectors.joining(", "));
         for (List<String> row :
-                server.askAsOwner(
+                ask(
                         "SELECT name, setting FROM pg_settings WHERE name IN (" + names + ")")) {
             settings.put(row.getFirst(), row.getLast());
         }
@@ -337,7 +337,7 @@ public final class Prerequisites {
                     .append(Sql.literal(password))
                     .append(";\n");
         }
-        List<List<String>> _ = server.askAsOwner(sql.toString());
+        List<List<String>> _ = ask(sql.toString());
     }
 
     /// Has the server read its files again.
@@ -359,8 +359,13 @@ public final class Prerequisites {
         }
     }
 
+    /// A superuser's session must not run functions that other users have created.
+    private List<List<String>> ask(String sql) throws IOException {
+        return server.askAsOwner("SET search_path = pg_catalog;\n" + sql);
+    }
+
     private boolean isTrue(String expression) throws IOException {
-        return server.askAsOwner("SELECT " + expression).contains(List.of("t"));
+        return ask("SELECT " + expression).contains(List.of("t"));
     }
 
     private String setting(String name) {

@@ -3,15 +3,25 @@ package org.pgwatchdog.replication;
 import java.io.IOException;
 import java.util.Optional;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.replication.rules.Details.Flag;
+import org.pgwatchdog.replication.rules.FailoverLimits;
+import org.pgwatchdog.replication.rules.Forecast;
+import org.pgwatchdog.replication.rules.Rehearsal;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
 import org.pgwatchdog.replication.rules.WalHistory;
+import org.pgwatchdog.session.SessionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Takes the steps that [Upkeep] names for one database, and says in the events what it does. One thread.
 final class Repairs {
+    private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
+
     private final ReplicationPlan plan;
+    private final FailoverLimits limits;
     private final Database database;
     private final Databases databases;
     private final Cluster cluster;
@@ -29,8 +39,14 @@ final class Repairs {
     /// @param failoverOrders [Database#failoverOrders] before both reports
     record Basis(Report own, Report primary, WalHistory history, long failoverOrders) {}
 
-    Repairs(ReplicationPlan plan, Database database, Databases databases, Cluster cluster) {
+    Repairs(
+            ReplicationPlan plan,
+            FailoverLimits limits,
+            Database database,
+            Databases databases,
+            Cluster cluster) {
         this.plan = plan;
+        this.limits = limits;
         this.database = database;
         this.databases = databases;
         this.cluster = cluster;
@@ -59,6 +75,57 @@ final class Repairs {
             case COPY -> rebuild.copy(basis);
             case ATTACH -> setAttached(true, "follows the primary, and is attached again");
             case DETACH -> setAttached(false, "is detached until it follows the primary");
+            case RESTART -> {
+                tell(
+                        true,
+                        basis.own().has(Flag.RESTORE_HANGS)
+                                ? "waits for a restore_command that does not return: restarting it without the archive"
+                                : "cannot replay the primary's WAL with its settings: restarting it with the primary's values");
+                unlessOutdated(basis, () -> database.restart(basis.own()));
+            }
+            case CHECKPOINT -> {
+                try {
+                    database.checkpoint();
+                } catch (SessionException e) {
+                    throw StepFailure.of(e);
+                }
+            }
+            case TERMINATE -> terminate();
+        }
+    }
+
+    /// A stalled primary is better than none, so it is terminated only if a standby can take over.
+    private void terminate() throws StepFailure {
+        Forecast forecast =
+                Rehearsal.forecast(
+                        plan.names(), limits, cluster.view(), databases.lookAtAll().values());
+        if (!forecast.isReady()) {
+            throw new StepFailure(
+                    Trouble.Code.WAL_STALLED,
+                    "it cannot commit, because writes to pg_wal do not complete, and no standby can replace it: "
+                            + forecast.obstacle(),
+                    "check the storage");
+        }
+        tell(
+                true,
+                "has been unable to write WAL for longer than replication_stall_timeout: terminating it");
+        database.change(() -> database.server().terminate());
+    }
+
+    /// Removes the temporary settings of its last start once they have served, whoever has started it.
+    void removeStartOverrides(Report own) {
+        if (!own.answers() || database.local().isEmpty()) {
+            return;
+        }
+        try {
+            database.change(() -> {
+                database.server().tidyAfterStart();
+                if (own.is(Report.State.PRIMARY) || own.receiver().streams()) {
+                    database.server().restoreArchiveAccess();
+                }
+            });
+        } catch (StepFailure e) {
+            LOG.debug("the next round removes the temporary settings of backend {}", backend, e);
         }
     }
 
@@ -94,7 +161,18 @@ final class Repairs {
             toldSource = primary;
             tell(false, "is told to follow backend " + primary);
         }
-        unlessOutdated(basis, () -> database.receiveFrom(upstream));
+        unlessOutdated(
+                basis,
+                () -> {
+                    database.receiveFrom(upstream);
+                    if (basis.own().has(Flag.REPLAY_BLOCKED)
+                            && basis.primary().has(Flag.COMMITS_WAIT)) {
+                        tell(
+                                true,
+                                "must stream for the primary to commit: terminating the queries that block its replay");
+                        database.terminateQueries();
+                    }
+                });
     }
 
     /// Gets it a slot on the primary, and tries its login there before anything is changed.

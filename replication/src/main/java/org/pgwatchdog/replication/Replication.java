@@ -16,6 +16,7 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Forecast;
+import org.pgwatchdog.replication.rules.Rehearsal;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
 import org.slf4j.Logger;
@@ -43,6 +44,7 @@ public final class Replication implements AutoCloseable {
     private static final Duration STALE = Duration.ofSeconds(10);
 
     private final ReplicationPlan plan;
+    private final FailoverLimits limits;
     private final Cluster cluster;
     private final Databases databases;
     private final ReentrantLock replacing = new ReentrantLock();
@@ -75,7 +77,8 @@ public final class Replication implements AutoCloseable {
             Cluster cluster) {
         this.plan = plan;
         this.cluster = cluster;
-        this.databases = new Databases(plan, servers, cluster);
+        this.limits = limits;
+        this.databases = new Databases(plan, limits, servers, cluster);
     }
 
     /// Begins to keep the databases, and to watch for a cluster without a primary.
@@ -94,7 +97,8 @@ public final class Replication implements AutoCloseable {
         databases.hurry();
     }
 
-    /// The one of these standbys that has received most; negative if none answers at once.
+    /// The one of these standbys that has the highest LSN; negative if none answers at once. This is only a preference:
+    /// [Succession] compares the timelines.
     public int furthest(List<Integer> standbys) {
         return standbys.stream().map(databases::postLook).toList().stream()
                 .map(reply ->
@@ -105,7 +109,9 @@ public final class Replication implements AutoCloseable {
                                 .join()
                                 .report())
                 .filter(Report::answers)
-                .max(Comparator.comparing(Report::position))
+                .max(
+                        Comparator.comparingLong((Report one) -> one.position().offset())
+                                .thenComparingLong(one -> -one.backend()))
                 .map(Report::backend)
                 .orElse(-1);
     }
@@ -116,12 +122,12 @@ public final class Replication implements AutoCloseable {
     /// @param successor the standby that the cluster or an operator has chosen
     public Reply failOver(int old, int successor) {
         Failover failover = failover(old, successor, false, false);
-        return run(switching.get() ? failover : failover.inAHurry(), old, FAILOVER);
+        return run(switching.get() ? failover.planned() : failover.inAHurry(), old, FAILOVER);
     }
 
     private Failover failover(int old, int successor, boolean forced, boolean mayAttach) {
         Succession.Wish wish = new Succession.Wish(old, successor, forced, databases.lastPrimary());
-        return new Failover(plan, databases, cluster, wish, mayAttach);
+        return new Failover(plan, limits, databases, cluster, wish, mayAttach);
     }
 
     private Reply run(Failover failover, int old, Duration limit) {
@@ -199,6 +205,7 @@ public final class Replication implements AutoCloseable {
         while (Waits.sleep(WATCH)) {
             try {
                 rehearseOnce();
+                samplePrimary();
                 if (!isVacant()) {
                     states = List.of();
                     filling = null;
@@ -211,13 +218,29 @@ public final class Replication implements AutoCloseable {
         }
     }
 
-    /// On each node, because any may lead next.
+    /// Java needs some tenths of a second for the first use of the rules, which clients would otherwise wait in a failover. Any
+    /// node may lead next.
     private void rehearseOnce() {
-        int primary = rehearsed ? -1 : cluster.view().primary();
-        if (primary >= 0) {
+        if (!rehearsed && cluster.view().primary() >= 0) {
             rehearsed = true;
-            failover(primary, furthest(plan.backends()), false, false).rehearse();
+            int _ = furthest(plan.backends());
+            Forecast _ = forecast(reports());
         }
+    }
+
+    /// The limit on lost WAL needs a recent LSN of the primary, and the leader may be lost together with the primary.
+    private void samplePrimary() {
+        int primary = limits.maxLossBytes() < 0 ? -1 : cluster.view().primary();
+        if (primary >= 0 && !cluster.leads() && !databases.isHere(primary)) {
+            CompletableFuture<Reply> _ = lookOnce(primary);
+        }
+    }
+
+    /// Asks for a report, unless one is on its way.
+    private CompletableFuture<Reply> lookOnce(int backend) {
+        return looks.compute(
+                backend,
+                (_, last) -> last != null && !last.isDone() ? last : databases.postLook(backend));
     }
 
     /// A primary that does not answer is left to the cluster's vote.
@@ -266,17 +289,14 @@ public final class Replication implements AutoCloseable {
 
     /// Why this leader has promoted no standby, though there is no primary; empty if there is no such thing.
     public Optional<String> vacancy() {
-        return Optional.of(vacancy)
-                .filter(text -> !text.isEmpty())
-                .map(text ->
-                        text + "; to accept the loss of rows: pgwatchdog database promote --force");
+        return Optional.of(vacancy).filter(text -> !text.isEmpty());
     }
 
-    /// What an automatic failover would do now. Does not block.
+    /// What an automatic failover would do now.
     ///
     /// @param reports the result of [#reports]
     public Forecast forecast(List<Report> reports) {
-        return new Forecast(cluster.view().primary(), -1, 0, false, "SKELETON", List.of());
+        return Rehearsal.forecast(plan.names(), limits, cluster.view(), reports);
     }
 
     /// A recent report of each database, for a status. Waits half a second at most.
@@ -284,13 +304,7 @@ public final class Replication implements AutoCloseable {
         CompletableFuture<?>[] asked =
                 plan.backends().stream()
                         .filter(id -> databases.recent(id, STATUS).isEmpty())
-                        .map(id ->
-                                looks.compute(
-                                        id,
-                                        (_, last) ->
-                                                last != null && !last.isDone()
-                                                        ? last
-                                                        : databases.postLook(id)))
+                        .map(this::lookOnce)
                         .toArray(CompletableFuture<?>[]::new);
         var _ =
                 CompletableFuture.allOf(asked)

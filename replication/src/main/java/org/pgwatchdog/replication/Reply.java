@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication;
 
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.WalHistory;
@@ -13,12 +14,41 @@ import org.pgwatchdog.replication.rules.WalHistory;
 /// @param history for [Order.Kind#INSPECT]
 /// @param bytes for [Order.Kind#CHECKPOINT]
 /// @param busy whether an operator's order for this database is still being carried out
+/// @param lastPrimary what the answering node last saw of the cluster's primary; null if it does not say
 public record Reply(
-        Trouble failure, String text, Report report, WalHistory history, long bytes, boolean busy) {
+        Trouble failure,
+        String text,
+        Report report,
+        WalHistory history,
+        long bytes,
+        boolean busy,
+        @Nullable LastPrimary lastPrimary) {
+    /// A report of the cluster's primary, which a leader may need after that primary and the previous leader are gone.
+    public record LastPrimary(Report report, long ageMillis) {
+        public LastPrimary {
+            Objects.requireNonNull(report);
+        }
+    }
+
     public Reply {
         Objects.requireNonNull(failure);
         Objects.requireNonNull(report);
         Objects.requireNonNull(history);
+    }
+
+    /// A reply that says nothing about the primary.
+    public Reply(
+            Trouble failure,
+            String text,
+            Report report,
+            WalHistory history,
+            long bytes,
+            boolean busy) {
+        this(failure, text, report, history, bytes, busy, null);
+    }
+
+    Reply with(LastPrimary seen) {
+        return new Reply(failure, text, report, history, bytes, busy, seen);
     }
 
     static Reply of(Report report) {

@@ -22,6 +22,13 @@ final class Sql implements AutoCloseable {
 
     private static final Duration LOGIN = Duration.ofSeconds(2);
 
+    /// The operator's timeouts are meant for applications; each query here has a limit of its own. The search path keeps a
+    /// superuser's session from running functions that other users have created.
+    private static final String SETTINGS =
+            "SET statement_timeout = 0; SET lock_timeout = 0; SET search_path = pg_catalog";
+
+    private static final String SINCE_17 = "; SET transaction_timeout = 0";
+
     private final Supplier<List<LoginTarget>> logins;
     private final boolean keeps;
     private final ReentrantLock lock = new ReentrantLock();
@@ -71,10 +78,14 @@ final class Sql implements AutoCloseable {
     }
 
     private List<List<String>> once(String query, Duration limit) throws SessionException {
+        boolean isNew = session == null;
         PgSession open = session == null ? logIn() : session;
         session = open;
         boolean usable = false;
         try {
+            if (isNew) {
+                open.ask(SETTINGS + (open.serverVersion() >= 170_000 ? SINCE_17 : ""), QUICK);
+            }
             List<List<String>> rows = open.ask(query, limit);
             usable = keeps;
             return rows;

@@ -1,11 +1,16 @@
 package org.pgwatchdog.replication;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Fitness;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
 
 /// An operator's change of the primary, on the leader: makes sure that it will be short, then has the cluster do it. Blocks.
@@ -30,23 +35,12 @@ record Switchover(Databases databases, Cluster cluster) {
             throw StepFailure.of(
                     "no pgwatchdog runs beside the primary, so it cannot be shut down; stop it there, and a standby is promoted");
         }
-        int successor =
-                reports.values().stream()
-                        .filter(one -> wanted < 0 || one.backend() == wanted)
-                        .filter(one ->
-                                view.isAttached(one.backend())
-                                        && one.streamsFrom(old)
-                                        && one.lagBehind(primary) <= Upkeep.LAG_MAX)
-                        .min(Comparator.comparingLong(one -> one.lagBehind(primary)))
-                        .orElseThrow(() ->
-                                StepFailure.of(
-                                        (wanted < 0
-                                                        ? "there is no"
-                                                        : "backend " + wanted + " is no")
-                                                + " attached standby that streams and is less than "
-                                                + (Upkeep.LAG_MAX >> 20)
-                                                + " MB behind; see pgwatchdog status"))
-                        .backend();
+        Optional<Trouble> broken = primary.details().warning(Trouble.Code.CONFIGURATION_ERROR);
+        if (broken.isPresent()) {
+            throw StepFailure.of(
+                    "backend " + old + " cannot be restarted as a standby: " + broken.get());
+        }
+        int successor = successor(view, primary, reports.values(), wanted);
         // Clients would wait for it during the shutdown.
         Reply _ = databases.send(Order.of(Order.Kind.CHECKPOINT, old)).orThrow();
         Optional<String> refusal = cluster.switchOver(successor);
@@ -72,5 +66,50 @@ record Switchover(Databases databases, Cluster cluster) {
                         + (back
                                 ? " follows it"
                                 : " does not follow it yet, see pgwatchdog status"));
+    }
+
+    private static int successor(
+            ClusterView view, Report primary, Collection<Report> reports, int wanted)
+            throws StepFailure {
+        List<Report> streaming =
+                reports.stream()
+                        .filter(one -> wanted < 0 || one.backend() == wanted)
+                        .filter(one ->
+                                view.isAttached(one.backend())
+                                        && one.streamsFrom(primary.backend())
+                                        && one.lagBehind(primary) <= Upkeep.LAG_MAX)
+                        .sorted(Comparator.comparingLong(one -> one.lagBehind(primary)))
+                        .toList();
+        if (streaming.isEmpty()) {
+            throw StepFailure.of(
+                    (wanted < 0 ? "there is no" : "backend " + wanted + " is no")
+                            + " attached standby that streams and is less than "
+                            + (Upkeep.LAG_MAX >> 20)
+                            + " MB behind; see pgwatchdog status");
+        }
+        for (Report one : streaming) {
+            if (objection(one, primary).isEmpty()) {
+                return one.backend();
+            }
+        }
+        Report best = streaming.getFirst();
+        throw StepFailure.of(
+                "backend "
+                        + best.backend()
+                        + " cannot be promoted: "
+                        + objection(best, primary).orElseThrow());
+    }
+
+    /// A failover would overcome these warnings, at a cost that a planned change need not have.
+    private static Optional<String> objection(Report standby, Report primary) {
+        return Fitness.objection(standby, primary)
+                .or(() ->
+                        Stream.of(
+                                        Trouble.Code.REPLAY_PAUSED,
+                                        Trouble.Code.REPLAY_BLOCKED,
+                                        Trouble.Code.CONFIGURATION_ERROR)
+                                .flatMap(code -> standby.details().warning(code).stream())
+                                .map(Trouble::toString)
+                                .findFirst());
     }
 }

@@ -40,6 +40,9 @@ final class NodeCluster implements Cluster {
     /// How long it is believed which nodes are on a backend's host. A failover must not wait for a name server.
     private static final Duration HOSTS_AGE = Duration.ofMinutes(1);
 
+    /// The node of a failed primary tells the leader at once that it has ended the server. A lost host has been silent for longer.
+    private static final Duration HEARD = Duration.ofSeconds(1);
+
     /// How long clients wait for a switchover. If it takes longer they are refused, so that they can tell.
     private static final Duration SWITCHOVER_HOLD = Duration.ofSeconds(5);
 
@@ -126,6 +129,14 @@ final class NodeCluster implements Cluster {
         return snapshot()
                 .map(now -> nodesBeside(backend).stream().anyMatch(id -> isPgwatchdog(now, id)))
                 .orElse(true);
+    }
+
+    @Override
+    public boolean isHostAlive(int backend) {
+        return snapshot().stream()
+                .flatMap(now -> nodesBeside(backend).stream().flatMap(id -> now.node(id.value()).stream()))
+                .filter(one -> one.reachable() && one.kind() == NodeSnapshot.Kind.PGWATCHDOG)
+                .anyMatch(one -> one.lastHeard().orElse(Duration.ZERO).compareTo(HEARD) < 0);
     }
 
     private Set<NodeId> nodesBeside(int backend) {

@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.replication;
 
+import org.pgwatchdog.replication.rules.Details;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonDeserializer;
@@ -21,6 +22,7 @@ public final class OrderJson {
                     .registerTypeAdapter(Report.State.class, orElse(Report.State.UNKNOWN))
                     .registerTypeAdapter(Report.Activity.class, orElse(Report.Activity.BUSY))
                     .registerTypeAdapter(Trouble.Code.class, orElse(Trouble.Code.STEP_FAILED))
+                    .registerTypeAdapter(Details.Flag.class, orElse(Details.Flag.UNKNOWN))
                     .create();
 
     private OrderJson() {}

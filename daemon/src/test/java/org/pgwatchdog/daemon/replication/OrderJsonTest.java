@@ -1,5 +1,7 @@
 package org.pgwatchdog.daemon.replication;
 
+import com.google.gson.JsonObject;
+import org.pgwatchdog.replication.rules.Details;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,7 +37,24 @@ class OrderJsonTest {
         assertThat(order).isEqualTo(new Order(Order.Kind.DROP_SLOT, 1, -1, "of_a_script", false));
         assertThat(OrderJson.of(order)).isEqualTo(JsonParser.parseString(ORDER));
         assertThat(reply.report().streamsFrom(0)).isTrue();
-        assertThat(OrderJson.of(reply)).isEqualTo(JsonParser.parseString(REPLY));
+        assertThat(reply.report().details()).isEqualTo(Details.NONE);
+        JsonObject written = OrderJson.of(reply).getAsJsonObject();
+        written.getAsJsonObject("report").remove("details");
+        assertThat(written).isEqualTo(JsonParser.parseString(REPLY));
+    }
+
+    @Test
+    void detailsKeepTheirNames() {
+        String details =
+                """
+                'details':{'history':[{'timeline':1,'offset':500}],'upstream':0,'flags':['ISOLATED'],
+                  'settings':{'max_connections':'100'},'warnings':[]},'trouble'\
+                """;
+        String text = REPLY.replace("'trouble'", details);
+
+        assertThat(OrderJson.of(OrderJson.reply(JsonParser.parseString(text)))).isEqualTo(JsonParser.parseString(text));
+        assertThat(OrderJson.reply(JsonParser.parseString(text.replace("ISOLATED", "LONELY"))).report().details().flags())
+                .containsExactly(Details.Flag.UNKNOWN);
     }
 
     @Test

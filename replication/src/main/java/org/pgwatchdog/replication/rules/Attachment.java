@@ -31,8 +31,9 @@ final class Attachment {
         lookedAt = now;
     }
 
-    /// An operator wants it back.
-    void ordered() {
+    /// An operator wants it back, or pgwatchdog itself is detaching it for a repair.
+    void expectReturn(Duration now) {
+        unwellAt = now;
         returning = true;
         leftOut = false;
     }

@@ -1,24 +1,43 @@
 package org.pgwatchdog.replication.rules;
 
 import java.util.List;
+import java.util.Objects;
 import org.pgwatchdog.database.WalPosition;
 
 /// What is known of one database at one moment.
 ///
 /// @param backend its number in pgpool.conf
 /// @param systemId the same for all copies of one database; empty if unknown
-/// @param position how far it has written, or received; of a stopped one, at least how far. Zero if unknown
+/// @param position how far it has written, or received; of one that does not answer, where its WAL files end. Zero if unknown
 /// @param server what a server tells that answers; [Server#UNKNOWN] for others
 /// @param trouble what keeps it from serving; [Trouble#NONE] if nothing does
+/// @param details what else matters for a failover
 public record Report(
         int backend,
         State state,
         String systemId,
         WalPosition position,
         Server server,
-        Trouble trouble) {
+        Trouble trouble,
+        Details details) {
     /// The position of a database of which nothing is known.
     public static final WalPosition NOWHERE = new WalPosition(0, 0);
+
+    /// A node of an earlier release sends no details.
+    public Report {
+        details = Objects.requireNonNullElse(details, Details.NONE);
+    }
+
+    /// A report without details.
+    public Report(
+            int backend,
+            State state,
+            String systemId,
+            WalPosition position,
+            Server server,
+            Trouble trouble) {
+        this(backend, state, systemId, position, server, trouble, Details.NONE);
+    }
 
     /// What a database is doing.
     public enum State {
@@ -116,23 +135,47 @@ public record Report(
     }
 
     public Report with(State other) {
-        return new Report(backend, other, systemId, position, server, trouble);
+        return new Report(backend, other, systemId, position, server, trouble, details);
     }
 
     public Report with(Trouble other) {
-        return new Report(backend, state, systemId, position, server, other);
+        return new Report(backend, state, systemId, position, server, other, details);
+    }
+
+    public Report with(Details other) {
+        return new Report(backend, state, systemId, position, server, trouble, other);
+    }
+
+    public boolean has(Details.Flag flag) {
+        return details.flags().contains(flag);
+    }
+
+    /// This report of a primary, with the end of WAL that a later report of the same server shows on the same timeline.
+    public Report advancedTo(Report later) {
+        return later.backend == backend && later.timeline() == timeline() && later.hasAllOf(this)
+                ? new Report(backend, state, systemId, later.position, server, trouble, details)
+                : this;
+    }
+
+    /// Whether it has all WAL of that server, so that the other one can follow it without a rewind.
+    public boolean hasAllOf(Report other) {
+        return Lineage.of(this).contains(Lineage.of(other));
     }
 
     /// The same of a standby that is to receive from nobody.
     public Report withoutSource(Activity activity) {
-        Server cutOff =
+        return with(new Receiver(Receiver.NOBODY, activity, "", false));
+    }
+
+    Report with(Receiver receiver) {
+        Server changed =
                 new Server(
                         server.version(),
                         server.replayed(),
-                        new Receiver(Receiver.NOBODY, activity, "", false),
+                        receiver,
                         server.synchronousNames(),
                         server.slots());
-        return new Report(backend, state, systemId, position, cutOff, trouble);
+        return new Report(backend, state, systemId, position, changed, trouble, details);
     }
 
     public boolean is(State some) {

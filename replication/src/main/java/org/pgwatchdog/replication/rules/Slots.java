@@ -33,6 +33,10 @@ public record Slots(Set<Integer> backends, long limit) {
     ///
     /// @param freeBytes on the disk of its log
     public List<String> surplus(Report own, long freeBytes) {
+        if (own.has(Details.Flag.ISOLATED)) {
+            // It may become the primary again, and its standbys would then need their WAL.
+            return List.of();
+        }
         Set<String> wanted =
                 backends.stream()
                         .filter(id -> own.is(State.PRIMARY) && id != own.backend())

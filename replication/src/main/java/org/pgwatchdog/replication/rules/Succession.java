@@ -1,5 +1,6 @@
 package org.pgwatchdog.replication.rules;
 
+import java.util.function.Predicate;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -10,22 +11,39 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.rules.Details.Flag;
+import org.pgwatchdog.replication.rules.Lineage.Relation;
 import org.pgwatchdog.replication.rules.Report.State;
 
 /// Chooses the next primary. Asked again after each step, with new reports, until it says that there is one.
 ///
 /// The order is what keeps acknowledged writes: first no standby receives from the old primary any more, so that none
 /// confirms another commit. Then they are compared. The successor gets all that any of them has, and only then is promoted.
+/// [Timelines] decides who is ahead, [Fitness] who may be promoted, and [DataLoss] what that would cost.
 public final class Succession {
-    /// How long a database that knows more than the others may take to start again, or the successor to catch up.
+    /// How long a server that has more WAL than the standbys may take to start again.
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    private static final Comparator<Report> BY_POSITION = Comparator.comparing(Report::position);
+    /// Without a limit on lost WAL, a crashed server is waited for if it has more than this beyond the standbys.
+    private static final long WORTH_WAITING = 1 << 20;
+
+    static final String FORCE = "; to accept the loss, run: pgwatchdog database promote --force";
+
+    private static final Comparator<Report> BY_LSN =
+            Comparator.comparingLong(one -> one.position().offset());
 
     private final Map<Integer, String> names;
-    private final Wish wish;
+    private final FailoverLimits limits;
+
+    /// How much WAL a crashed server may have beyond the standbys without being waited for.
+    private final long negligible;
+
+    private final Timelines timelines = new Timelines();
     private final Set<Integer> asked = new TreeSet<>();
-    private boolean demotionAsked;
+    private final Set<Integer> demoted = new TreeSet<>();
+    private Wish wish;
+    private boolean planned;
+    private boolean unfenced;
     private boolean catchUpFailed;
 
     /// The standbys that have answered. How each looked at first is not the work of this failover.
@@ -37,7 +55,7 @@ public final class Succession {
     /// The backend that this failover has last told to be the primary; negative if none.
     private int promoted = -1;
 
-    private int chosen;
+    private long lossBytes;
 
     /// What is wanted.
     ///
@@ -71,16 +89,53 @@ public final class Succession {
         record Wait(String reason) implements Step {}
     }
 
+    /// A failover without a limit on lost WAL, which waits some time for any server that has more than the standbys.
+    ///
     /// @param names the `application_name` of each backend
     public Succession(Map<Integer, String> names, Wish wish) {
+        this(names, wish, FailoverLimits.NONE, 0);
+    }
+
+    /// A failover within the operator's limits.
+    public Succession(Map<Integer, String> names, Wish wish, FailoverLimits limits) {
+        this(
+                names,
+                wish,
+                limits,
+                limits.maxLossBytes() < 0 ? WORTH_WAITING : limits.maxLossBytes());
+    }
+
+    private Succession(
+            Map<Integer, String> names, Wish wish, FailoverLimits limits, long negligible) {
         this.names = new TreeMap<>(names);
         this.wish = wish;
-        this.chosen = wish.preferred();
+        this.limits = limits;
+        this.negligible = negligible;
+    }
+
+    /// Makes this a switchover, which loses no WAL at all.
+    public void planned() {
+        planned = true;
+    }
+
+    /// The lost primary may still be running, because no pgwatchdog on its host fences it.
+    public void unfenced() {
+        unfenced = true;
     }
 
     /// The last [Step.CatchUp] has failed.
     public void catchUpFailed() {
         catchUpFailed = true;
+    }
+
+    /// Another node has seen the primary more recently than this one.
+    public void primaryWasLast(Report report) {
+        wish = new Wish(wish.lost(), wish.preferred(), wish.forced(), report);
+    }
+
+    /// How much WAL the standbys were known to lack when they were last compared.
+    public long lossBytes() {
+        return lossBytes;
     }
 
     /// Names the next step.
@@ -92,32 +147,30 @@ public final class Succession {
         if (systemId.isEmpty()) {
             return new Step.Wait("the backends that answer are not copies of one database");
         }
-        List<Report> all =
+        List<Report> copies =
                 reports.stream()
                         .filter(one ->
                                 one.systemId().isEmpty() || one.systemId().equals(systemId.get()))
-                        .filter(one -> !one.is(State.AWAITS_COPY) && !isRival(one, view))
+                        .filter(one -> !one.is(State.AWAITS_COPY))
                         .toList();
+        timelines.note(copies);
+        List<Report> strays =
+                copies.stream()
+                        .filter(one -> one.backend() != promoted && !isForced(one))
+                        .filter(one -> timelines.isStray(one, copies, view, wish))
+                        .toList();
+        List<Report> all = copies.stream().filter(one -> !strays.contains(one)).toList();
         for (Report one : all) {
             if (one.is(State.STANDBY) && seen.add(one.backend()) && hasLeftThePrimary(one)) {
                 mayHavePromoted = true;
             }
         }
-        return amongPrimaries(view, all).orElseGet(() -> amongStandbys(elapsed, view, all));
+        return amongPrimaries(view, all, strays)
+                .orElseGet(() -> amongStandbys(elapsed, view, all, strays));
     }
 
-    /// Whether it was promoted beside the cluster's primary. Its timeline may have the same number, but has other commits.
-    private boolean isRival(Report one, ClusterView view) {
-        if (wish.forced() && one.backend() == wish.preferred()) {
-            return false;
-        }
-        Report last = wish.lastPrimary();
-        return one.trouble().code() == Trouble.Code.SECOND_PRIMARY
-                || (one.is(State.PRIMARY)
-                        && !view.isAttached(one.backend())
-                        && last.backend() == wish.lost()
-                        && one.backend() != wish.lost()
-                        && one.timeline() == last.timeline());
+    private boolean isForced(Report one) {
+        return wish.forced() && one.backend() == wish.preferred();
     }
 
     /// Whether it looks as if a failover had cut this standby off, or led it to a successor.
@@ -130,32 +183,56 @@ public final class Succession {
     }
 
     /// The step that a running primary calls for; empty if a standby has to be promoted.
-    private Optional<Step> amongPrimaries(ClusterView view, List<Report> all) {
-        long newest = all.stream().mapToLong(Report::timeline).max().orElse(0);
+    private Optional<Step> amongPrimaries(ClusterView view, List<Report> all, List<Report> strays) {
+        List<Report> latest = onLatestTimeline(view, all);
         for (Report one : all) {
             if (one.is(State.PROMOTING)) {
                 return Optional.of(
                         new Step.Wait("backend " + one.backend() + " is being promoted"));
             }
             boolean isSuccessor = one.backend() != wish.lost() || one.backend() == promoted;
-            if (one.is(State.PRIMARY) && isSuccessor && one.timeline() == newest) {
+            if (one.is(State.PRIMARY) && isSuccessor && latest.contains(one)) {
                 return Optional.of(
                         view.isAttached(one.backend())
                                 ? new Step.Done(one.backend())
-                                : attach(one, all));
+                                : ambiguity(latest).orElseGet(() -> attach(one, all)));
             }
         }
-        if (!demotionAsked
-                && all.stream()
-                        .anyMatch(one -> one.backend() == wish.lost() && one.is(State.PRIMARY))) {
-            demotionAsked = true;
-            return Optional.of(new Step.Demote(wish.lost()));
+        // The pools would take an attached stray for the new primary.
+        Stream<Report> unwanted =
+                Stream.concat(
+                        all.stream().filter(one -> one.backend() == wish.lost()),
+                        strays.stream().filter(one -> view.isAttached(one.backend())));
+        for (Report one : unwanted.toList()) {
+            if (one.is(State.PRIMARY) && demoted.add(one.backend())) {
+                return Optional.of(new Step.Demote(one.backend()));
+            }
         }
         return Optional.empty();
     }
 
+    private List<Report> onLatestTimeline(ClusterView view, List<Report> servers) {
+        int decided = promoted >= 0 ? promoted : wish.forced() ? wish.preferred() : wish.lost();
+        return Timelines.onLatest(servers, view, wish.lastPrimary(), decided);
+    }
+
+    /// Only an operator can choose between two timelines if nothing shows which one is the cluster's.
+    private static Optional<Step> ambiguity(List<Report> latest) {
+        return latest.stream()
+                .filter(one -> Timelines.relation(one, latest.getFirst()) == Relation.UNRELATED)
+                .findFirst()
+                .map(one ->
+                        new Step.Wait(
+                                "the timelines of backends "
+                                        + latest.getFirst().backend()
+                                        + " and "
+                                        + one.backend()
+                                        + " have diverged; to choose one, run: pgwatchdog database promote --force --to BACKEND"));
+    }
+
     /// First all are cut off, then one is chosen.
-    private Step amongStandbys(Duration elapsed, ClusterView view, List<Report> all) {
+    private Step amongStandbys(
+            Duration elapsed, ClusterView view, List<Report> all, List<Report> strays) {
         Optional<Report> silent = all.stream().filter(one -> one.is(State.UNKNOWN)).findFirst();
         if (wish.lost() < 0 && !wish.forced() && silent.isPresent()) {
             // Before any is cut off from it.
@@ -172,11 +249,41 @@ public final class Succession {
             return new Step.CutOff(receiving);
         }
         asked.clear();
-        return choose(
-                elapsed,
-                view,
-                all,
-                standbys.stream().filter(one -> one.receiver().isCutOff()).toList());
+        List<Report> settled = standbys.stream().filter(one -> hasFinalPosition(one, all)).toList();
+        Step step = choose(elapsed, view, all, strays, settled);
+        if (!(step instanceof Step.Wait) || elapsed.compareTo(PATIENCE) < 0) {
+            return step;
+        }
+        // A former primary may never accept connections as a standby, for example after a crash
+        // with many open subtransactions. Its position is known from its files.
+        List<Report> starting =
+                all.stream()
+                        .filter(one -> one.is(State.STARTING) && one.has(Flag.ISOLATED))
+                        .toList();
+        return starting.isEmpty()
+                ? step
+                : choose(
+                        elapsed,
+                        view,
+                        all,
+                        strays,
+                        Stream.concat(settled.stream(), starting.stream()).toList());
+    }
+
+    /// A standby that ignores reloads keeps trying to connect to the old primary. That is harmless if it cannot confirm a commit
+    /// there, because replication is asynchronous or that server is known not to be a primary any more.
+    private boolean hasFinalPosition(Report standby, List<Report> all) {
+        if (!standby.has(Flag.RELOAD_FAILS) || standby.receiver().isCutOff()) {
+            return standby.receiver().isCutOff();
+        }
+        boolean primaryIsOver =
+                all.stream()
+                        .filter(one -> one.backend() == wish.lost())
+                        .anyMatch(one -> !one.is(State.PRIMARY) && !one.is(State.UNKNOWN));
+        boolean synchronous =
+                DataLoss.isSynchronous(standby) || DataLoss.isSynchronous(wish.lastPrimary());
+        return standby.receiver().activity() == Report.Activity.ABSENT
+                && (primaryIsOver || !synchronous || wish.forced());
     }
 
     /// A primary that the cluster has detached may have been replaced by one that does not answer.
@@ -188,7 +295,8 @@ public final class Succession {
                                 + primary.backend()
                                 + " is a primary, but backend "
                                 + unknown.get().backend()
-                                + " does not answer and may be a later one")
+                                + " does not answer and may be a later one"
+                                + FORCE)
                 : new Step.Attach(primary.backend());
     }
 
@@ -211,80 +319,179 @@ public final class Succession {
     }
 
     private Step choose(
-            Duration elapsed, ClusterView view, List<Report> all, List<Report> standbys) {
-        Optional<Report> most = standbys.stream().max(BY_POSITION);
-        if (most.isEmpty()) {
-            return new Step.Wait("no standby answers");
-        }
-        Report furthest = most.get();
-        Optional<String> risk =
-                wish.forced() ? Optional.empty() : risk(elapsed, view, all, standbys, furthest);
-        if (risk.isPresent()) {
-            return new Step.Wait(risk.get());
-        }
-        Optional<Report> candidate =
-                standbys.stream()
-                        .filter(one ->
-                                view.isAttached(one.backend()) && one.backend() != wish.lost())
-                        // One on an earlier timeline may have gone its own way.
-                        .filter(one -> one.timeline() == furthest.timeline())
-                        .filter(one -> !catchUpFailed || one.position().equals(furthest.position()))
-                        .max(
-                                Comparator.<Report, Boolean>comparing(
-                                                one -> one.backend() == chosen)
-                                        .thenComparing(BY_POSITION));
-        if (candidate.isEmpty()) {
-            // The cluster's own failover is about to detach the primary that it gives up.
-            boolean givenUp =
-                    furthest.backend() == view.primary() && furthest.backend() != wish.preferred();
-            return view.isAttached(furthest.backend()) && !givenUp
-                    ? promote(furthest)
-                    : new Step.Attach(furthest.backend());
-        }
-        return candidate.get().position().equals(furthest.position())
-                ? promote(candidate.get())
-                : new Step.CatchUp(candidate.get().backend(), furthest.backend());
-    }
-
-    /// The same one is chosen again, if the answer to the order gets lost.
-    private Step promote(Report successor) {
-        chosen = successor.backend();
-        promoted = chosen;
-        return new Step.Promote(chosen);
-    }
-
-    private static String mayBePrimary(Report one) {
-        return "backend " + one.backend() + " does not answer, and may have been the last primary";
-    }
-
-    /// Why a promotion now might lose what another database has.
-    private Optional<String> risk(
             Duration elapsed,
             ClusterView view,
             List<Report> all,
-            List<Report> standbys,
-            Report furthest) {
-        // One on an older timeline has nothing that the newer one should have.
+            List<Report> strays,
+            List<Report> standbys) {
+        List<Report> latest = onLatestTimeline(view, standbys);
+        if (latest.isEmpty()) {
+            return new Step.Wait(whyNoStandby(all, strays));
+        }
+        Report furthest =
+                latest.stream()
+                        .max(
+                                BY_LSN.thenComparing(this::isFit)
+                                        .thenComparing(one -> one.is(State.STANDBY)))
+                        .orElseThrow();
+        List<Report> unknown = mayHaveMore(all, strays, standbys, furthest);
+        DataLoss loss = new DataLoss(names, wish, standbys, unknown, furthest);
+        lossBytes = loss.bytes();
+        Optional<String> risk =
+                wish.forced() ? Optional.empty() : risk(elapsed, view, loss, strays);
+        return ambiguity(latest)
+                .or(() -> risk.map(Step.Wait::new))
+                .orElseGet(() -> successor(view, latest, furthest));
+    }
+
+    /// A server on an earlier timeline has nothing that the later one should have, unless it can still reach the old primary and
+    /// confirm commits. A stray has the cluster's WAL up to the point where it branched off.
+    private List<Report> mayHaveMore(
+            List<Report> all, List<Report> strays, List<Report> standbys, Report furthest) {
+        boolean mayStillWrite =
+                unfenced
+                        || all.stream()
+                                .anyMatch(one -> one.backend() == wish.lost() && one.is(State.PRIMARY));
+        Predicate<Report> isSuperseded =
+                one ->
+                        one.timeline() > 0
+                                && Timelines.relation(one, furthest) == Relation.ANCESTOR
+                                && (!mayStillWrite || one.backend() == wish.lost());
+        return Stream.concat(
+                        all.stream().filter(one -> !standbys.contains(one) && !isSuperseded.test(one)),
+                        strays.stream().filter(one -> Lineage.of(one).continues(Lineage.of(furthest))))
+                .toList();
+    }
+
+    private static String whyNoStandby(List<Report> all, List<Report> strays) {
+        return Stream.concat(all.stream(), strays.stream())
+                .filter(one -> one.is(State.STANDBY))
+                .findFirst()
+                .map(one -> cannotBePromoted(one, Fitness.whyNotComparable(one)))
+                .orElse("no standby answers");
+    }
+
+    private static String cannotBePromoted(Report one, String reason) {
+        return "backend " + one.backend() + " cannot be promoted: " + reason;
+    }
+
+    private Optional<String> objection(Report one) {
+        return isForced(one) || one.backend() == promoted
+                ? Optional.empty()
+                : Fitness.objection(one, wish.lastPrimary());
+    }
+
+    private boolean isFit(Report one) {
+        return objection(one).isEmpty();
+    }
+
+    /// @param latest the standbys on the timeline of the furthest one
+    private Step successor(ClusterView view, List<Report> latest, Report furthest) {
+        boolean canCatchUp = !catchUpFailed && furthest.is(State.STANDBY);
+        Optional<Report> candidate =
+                latest.stream()
+                        .filter(one -> one.is(State.STANDBY) && one.backend() != wish.lost())
+                        .filter(one ->
+                                (view.isAttached(one.backend()) && isFit(one)) || isForced(one))
+                        .filter(one ->
+                                one.hasAllOf(furthest)
+                                        || (canCatchUp
+                                                && !one.has(Flag.RELOAD_FAILS)
+                                                && !one.has(Flag.ISOLATED)))
+                        .max(
+                                // The same one is chosen again if the answer to the order is lost.
+                                Comparator.comparing(this::isForced)
+                                        .thenComparing(Fitness::replaysPromptly)
+                                        .thenComparing(one -> one.backend() == promoted)
+                                        .thenComparing(one -> !one.has(Flag.RELOAD_FAILS))
+                                        .thenComparing(one -> one.backend() == wish.preferred())
+                                        .thenComparing(BY_LSN));
+        if (candidate.isPresent() && !candidate.get().hasAllOf(furthest)) {
+            return new Step.CatchUp(candidate.get().backend(), furthest.backend());
+        }
+        Report successor = candidate.orElse(furthest);
+        int id = successor.backend();
+        Optional<String> objection = objection(successor);
+        if (objection.isPresent()) {
+            return new Step.Wait(cannotBePromoted(successor, objection.get()));
+        }
+        // The cluster's own failover is about to detach the primary that it gives up.
+        boolean givenUp = candidate.isEmpty() && id == view.primary() && id != wish.preferred();
+        // A server that accepts no connections can be attached only after its promotion.
+        if (givenUp || (!view.isAttached(id) && successor.is(State.STANDBY))) {
+            return new Step.Attach(id);
+        }
+        promoted = id;
+        return new Step.Promote(id);
+    }
+
+    private static String mayBePrimary(Report one) {
+        return "backend "
+                + one.backend()
+                + " does not answer, and may have been the last primary"
+                + FORCE;
+    }
+
+    /// Why a promotion now might lose what another server has.
+    private Optional<String> risk(
+            Duration elapsed, ClusterView view, DataLoss loss, List<Report> strays) {
         List<Report> unknown =
-                all.stream()
-                        .filter(one -> !standbys.contains(one))
-                        .filter(one -> one.timeline() == 0 || one.timeline() >= furthest.timeline())
-                        .toList();
+                loss.unknown().stream().filter(one -> !strays.contains(one)).toList();
         if (wish.lost() < 0) {
             return unknown.stream()
-                    .filter(one -> !one.is(State.EMPTY))
+                    .filter(one -> !one.is(State.EMPTY) || mayHaveBeenPrimary(one))
                     .findFirst()
-                    .map(Succession::mayBePrimary);
+                    .map(one ->
+                            one.is(State.STANDBY)
+                                    ? cannotBePromoted(one, Fitness.whyNotComparable(one))
+                                    : mayBePrimary(one));
         }
         for (Report one : unknown) {
-            if (BY_POSITION.compare(one, furthest) > 0 && elapsed.compareTo(PATIENCE) < 0) {
+            if (isWorthWaitingFor(one, loss) && elapsed.compareTo(PATIENCE) < 0) {
                 return Optional.of(
                         "backend "
                                 + one.backend()
-                                + " has more than the standbys, and may start again");
+                                + " has more WAL than the standbys, and may start again");
             }
         }
-        return missingCommit(unknown, standbys, furthest).or(() -> silentSuccessor(view, unknown));
+        return loss.missingCommit()
+                .or(() -> excessiveLoss(loss))
+                .map(reason -> reason + FORCE)
+                .or(() -> silentSuccessor(view, unknown));
+    }
+
+    /// An empty data directory can be a file system that is not mounted yet.
+    private boolean mayHaveBeenPrimary(Report one) {
+        int last = wish.preferred() >= 0 ? wish.preferred() : wish.lastPrimary().backend();
+        return last < 0 || last == one.backend();
+    }
+
+    private boolean isWorthWaitingFor(Report one, DataLoss loss) {
+        boolean crashed = one.is(State.CRASHED_PRIMARY) || one.is(State.CRASHED_STANDBY);
+        return loss.bytesOnlyOn(one) > (crashed ? negligible : 0)
+                || (one.timeline() > 0
+                        && Timelines.relation(one, loss.furthest()) == Relation.DESCENDANT);
+    }
+
+    /// With synchronous replication, WAL that no standby has received holds no acknowledged commit.
+    private Optional<String> excessiveLoss(DataLoss loss) {
+        if (planned && loss.bytes() > 0) {
+            return Optional.of(
+                    "a switchover must lose nothing, but backend "
+                            + wish.lost()
+                            + " has "
+                            + DataLoss.size(loss.bytes())
+                            + " of WAL that no standby has received");
+        }
+        return loss.isSynchronous() || limits.permitsLoss(loss.bytes())
+                ? Optional.empty()
+                : Optional.of(
+                        "promoting backend "
+                                + loss.furthest().backend()
+                                + " would lose "
+                                + DataLoss.size(loss.bytes())
+                                + " of WAL, and replication_max_loss is "
+                                + DataLoss.size(limits.maxLossBytes()));
     }
 
     /// A successor that has fallen silent holds the place until the cluster has given it up.
@@ -295,52 +502,5 @@ public final class Succession {
                 .filter(id -> id == promoted || (mayHavePromoted && id != wish.lost()))
                 .findFirst()
                 .map(id -> "backend " + id + " does not answer, and may have been promoted");
-    }
-
-    /// Why none of these standbys may have a commit that was acknowledged.
-    private Optional<String> missingCommit(
-            List<Report> unknown, List<Report> standbys, Report furthest) {
-        if (standbys.stream().anyMatch(one -> one.backend() == wish.lost())) {
-            // Whatever it has acknowledged, it has itself.
-            return Optional.empty();
-        }
-        List<Integer> missing =
-                unknown.stream().map(Report::backend).filter(id -> id != wish.lost()).toList();
-        long lostTimeline =
-                Stream.concat(Stream.of(wish.lastPrimary()), unknown.stream())
-                        .filter(one -> one.backend() == wish.lost())
-                        .mapToLong(Report::timeline)
-                        .max()
-                        .orElse(0);
-        // Until a standby is on its timeline, the lost one may have been alone in confirming
-        // commits to an earlier primary.
-        List<Integer> writers =
-                lostTimeline == 0 || lostTimeline > furthest.timeline()
-                        ? Stream.concat(Stream.of(wish.lost()), missing.stream()).toList()
-                        : List.of(wish.lost());
-        return Stream.concat(Stream.of(wish.lastPrimary()), standbys.stream())
-                .map(one -> one.server().synchronousNames())
-                .filter(setting ->
-                        writers.stream().anyMatch(writer -> mayBeLost(setting, writer, missing)))
-                .findFirst()
-                .map(setting ->
-                        "with synchronous_standby_names = '"
-                                + setting
-                                + "', a committed row may be only on "
-                                + (missing.isEmpty()
-                                        ? "a standby that is no backend"
-                                        : "backend "
-                                                + missing.getFirst()
-                                                + ", which does not answer"));
-    }
-
-    /// Whether the lost primary and the missing backends were enough to confirm a commit to that one of them.
-    private boolean mayBeLost(String setting, int writer, List<Integer> missing) {
-        List<String> confirmers =
-                Stream.concat(Stream.of(wish.lost()), missing.stream())
-                        .filter(id -> id != writer)
-                        .map(id -> names.getOrDefault(id, ""))
-                        .toList();
-        return SynchronousStandbys.of(setting).mayBeLost(names.values(), confirmers);
     }
 }

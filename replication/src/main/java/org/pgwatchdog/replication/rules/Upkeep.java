@@ -2,13 +2,17 @@ package org.pgwatchdog.replication.rules;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.pgwatchdog.replication.rules.Details.Flag;
+import org.pgwatchdog.replication.rules.Lineage.Relation;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Trouble.Code;
 
 /// Keeps one database a standby of the cluster's primary: started, following, rewound if it has to be, and attached when it
 /// has caught up. Asked again and again; it names one step at a time, or the trouble that it leaves to an operator.
 ///
-/// Nothing is taken from a database unless the primary answers as one at that moment, and has the newer timeline.
+/// Nothing is taken from a database unless the primary answers as one at that moment, and its timeline history shows
+/// that the database has diverged. A former primary is compared in this way before it is pointed at any source of WAL.
 public final class Upkeep {
     /// How long a database stays down after a crash. A failover needs the processors first.
     private static final Duration RESTART = Duration.ofSeconds(1);
@@ -43,11 +47,15 @@ public final class Upkeep {
     private final Means means;
     private final Attachment attachment = new Attachment();
     private final CutOff cutOff = new CutOff();
+    private final PrimaryProgress progress;
 
     private Trouble trouble = Trouble.NONE;
 
     /// Why the last step failed, until the database is well.
     private Trouble failure = Trouble.NONE;
+
+    /// Why its timeline is not the cluster's. This outlasts the primary, so that a failover does not choose the server.
+    private Trouble stray = Trouble.NONE;
 
     private Order order = Order.NONE;
     private Duration now = Duration.ZERO;
@@ -102,10 +110,22 @@ public final class Upkeep {
         REWIND,
         COPY,
         ATTACH,
-        DETACH
+        DETACH,
+        /// Restart a standby whose replay needs higher settings, or waits for a `restore_command` that hangs.
+        RESTART,
+        /// Complete the first checkpoint after a promotion, which `pg_rewind` depends on.
+        CHECKPOINT,
+        /// Terminate a primary that cannot write WAL, so that a standby takes over.
+        TERMINATE
     }
 
     public Upkeep(int backend, Means means) {
+        this(backend, means, FailoverLimits.NONE);
+    }
+
+    /// The same with the operator's limit for a primary that cannot write WAL.
+    public Upkeep(int backend, Means means, FailoverLimits limits) {
+        this.progress = new PrimaryProgress(limits.stallTimeout());
         this.backend = backend;
         this.means = means;
         this.last = Report.unknown(backend);
@@ -125,7 +145,7 @@ public final class Upkeep {
         order = wanted;
         servedAt = time;
         orderedAt = time;
-        attachment.ordered();
+        attachment.expectReturn(time);
         forgetFailure();
         cutOff.ordered();
     }
@@ -136,6 +156,7 @@ public final class Upkeep {
                 own.streamsFrom(view.primary())
                         && own.receiver().managed()
                         && view.isAttached(backend)
+                        && !own.has(Flag.NEEDS_RESTART)
                         && order == Order.NONE
                         && cutOff.knowsPrimary();
         return view.inTouch() && view.primary() >= 0 && view.primary() != backend && !well;
@@ -149,7 +170,12 @@ public final class Upkeep {
     public Step next(
             Duration time, ClusterView view, Report own, Report source, WalHistory history) {
         note(time, view, own, source);
-        trouble = own.trouble().isNone() ? (rival ? secondPrimary() : failure) : own.trouble();
+        trouble =
+                firstOf(
+                        own.trouble(),
+                        rival ? secondPrimary() : stray,
+                        failure,
+                        progress.trouble());
         if (!view.inTouch()
                 || (view.paused() && order == Order.NONE)
                 || own.trouble().code() == Code.DISK_BROKEN) {
@@ -167,12 +193,19 @@ public final class Upkeep {
                                 own,
                                 served ? Optional.of(source) : Optional.empty(),
                                 history);
+        if (step == Step.DETACH) {
+            attachment.expectReturn(now);
+        }
         if (step == Step.REST || (step == Step.FOLLOW && hasPassed(orderedAt, ORDER))) {
             endOrderInVain();
         }
         return now.compareTo(restUntil) < 0 && step != Step.DETACH && step != Step.ATTACH
                 ? Step.REST
                 : step;
+    }
+
+    private static Trouble firstOf(Trouble... troubles) {
+        return Stream.of(troubles).filter(one -> !one.isNone()).findFirst().orElse(Trouble.NONE);
     }
 
     /// An order does not wait for better times: by then it may be wrong.
@@ -195,6 +228,7 @@ public final class Upkeep {
         }
         if (own.state() != last.state()) {
             stateSince = now;
+            movedAt = now;
             if (own.is(State.STOPPED) && !acted) {
                 forgetFailure();
             }
@@ -204,19 +238,23 @@ public final class Upkeep {
         // A receiver that is refused its log seems to stream for a moment.
         streamed = streams && last.streamsFrom(primary);
         if (streamed
-                || !own.is(State.STANDBY)
+                || !(own.is(State.STANDBY) || own.is(State.STARTING))
                 || !source.is(State.PRIMARY)
                 || !own.position().equals(last.position())) {
             movedAt = now;
         }
         attachment.note(now, view.inTouch() && streams, view.isAttached(backend));
         noteRivalry(own, source);
+        progress.note(now, own);
+        if (streamed || own.is(State.EMPTY) || (own.is(State.PRIMARY) && primary == backend)) {
+            stray = Trouble.NONE;
+        }
         last = own;
     }
 
     /// The first timeline is never given twice.
     private void noteRivalry(Report own, Report source) {
-        if (own.is(State.PRIMARY) || own.is(State.CRASHED_PRIMARY)) {
+        if (own.is(State.PRIMARY) || own.is(State.CRASHED_PRIMARY) || own.has(Flag.ISOLATED)) {
             written = own.timeline();
         } else if (streamed || own.is(State.EMPTY)) {
             written = 0;
@@ -249,12 +287,21 @@ public final class Upkeep {
         if (rival && (own.answers() || own.is(State.STARTING))) {
             return detachOr(view, Step.REST);
         }
+        if (source.isPresent() && needsOfflineComparison(own, source.get())) {
+            Optional<Step> repair = compare(view, own, source.get(), history);
+            if (repair.isPresent()) {
+                return repair.get();
+            }
+        }
+        if (own.has(Flag.RESTORE_HANGS) && source.filter(_ -> history.isGoneFor(own)).isEmpty()) {
+            return restart(own);
+        }
         return switch (own.state()) {
-            case PRIMARY -> asPrimary(view, own, source);
+            case PRIMARY -> asPrimary(view, own, source, history);
             case STANDBY ->
                     source.map(it -> asStandby(view, own, it, history))
                             .orElseGet(() -> alone(view, own));
-            case STARTING -> starting(source);
+            case STARTING -> starting(view, own, source, history);
             case STOPPED -> stopped();
             case CRASHED_PRIMARY ->
                     primary == backend || primary < 0
@@ -280,8 +327,67 @@ public final class Upkeep {
         };
     }
 
+    /// Whether a server that does not answer is to be compared with the primary by its files. A former primary always is. A
+    /// standby is started first, because it may be able to follow without a rewind.
+    private boolean needsOfflineComparison(Report own, Report source) {
+        boolean isolated = own.has(Flag.ISOLATED);
+        boolean due =
+                switch (own.state()) {
+                    case STARTING -> isolated || hasPassed(stateSince, STALLED);
+                    case CRASHED_PRIMARY, CRASHED_STANDBY ->
+                            (isolated || !failure.isNone()) && hasPassed(stateSince, RESTART);
+                    case STOPPED -> order == Order.FOLLOW;
+                    default -> false;
+                };
+        return due && own.timeline() > 0 && own.systemId().equals(source.systemId());
+    }
+
+    /// The step for a server that cannot follow this primary; empty if it can.
+    private Optional<Step> compare(
+            ClusterView view, Report own, Report source, WalHistory history) {
+        Relation relation = history.relationOf(own, source);
+        if (relation == Relation.DESCENDANT) {
+            // The primary may be the one that is outdated, until a failover in progress has ended.
+            if (hasPassed(movedAt, STALLED)) {
+                stray =
+                        Trouble.needsCopy(
+                                Code.AHEAD_OF_PRIMARY,
+                                backend,
+                                "it is on timeline "
+                                        + own.timeline()
+                                        + ", which is later than the primary's");
+                trouble = stray;
+            }
+            return own.has(Flag.ISOLATED) || own.is(State.STANDBY)
+                    ? restIfRunning(own, stalled(view) ? Step.DETACH : Step.REST)
+                    : Optional.empty();
+        }
+        if (relation == Relation.UNRELATED && own.timeline() == source.timeline()) {
+            // pg_rewind cannot tell two timelines with the same number apart.
+            stray = secondPrimary();
+            trouble = stray;
+            return restIfRunning(own, detachOr(view, Step.REST));
+        }
+        stray = Trouble.NONE;
+        if (!history.hasLeft(own, source)) {
+            return Optional.empty();
+        }
+        Step step = diverged(view, source);
+        return step == Step.REST ? restIfRunning(own, step) : Optional.of(step);
+    }
+
+    /// A server that is left to an operator is still started, so that its data can be saved.
+    private static Optional<Step> restIfRunning(Report own, Step step) {
+        return own.is(State.STANDBY) || own.is(State.STARTING)
+                ? Optional.of(step)
+                : Optional.empty();
+    }
+
     /// It may need log from the primary before it lets anybody in.
-    private Step starting(Optional<Report> source) {
+    private Step starting(ClusterView view, Report own, Optional<Report> source, WalHistory history) {
+        if (source.isPresent() && hasPassed(movedAt, AGAIN_MAX) && history.isGoneFor(own)) {
+            return walMissing(view, source);
+        }
         if (trouble.isNone() && hasPassed(stateSince, START)) {
             trouble =
                     new Trouble(
@@ -290,7 +396,8 @@ public final class Upkeep {
                             "see PostgreSQL's log there; if it replays no log: pgwatchdog database copy "
                                     + backend);
         }
-        return source.filter(it -> !cutOff.holds(now, it)).isPresent()
+        return source.filter(it -> !cutOff.holds(now, it) && it.systemId().equals(own.systemId()))
+                                .isPresent()
                         && hasPassed(stateSince, AGAIN)
                 ? Step.FOLLOW
                 : Step.REST;
@@ -316,31 +423,49 @@ public final class Upkeep {
         return Step.REST;
     }
 
-    private Step asPrimary(ClusterView view, Report own, Optional<Report> source) {
+    private Step asPrimary(
+            ClusterView view, Report own, Optional<Report> source, WalHistory history) {
         if (primary == backend) {
             order = Order.NONE;
-            forgetFailure();
-            trouble = Slots.unused(own);
+            return asClusterPrimary(own);
         }
         if (source.isEmpty()) {
             return Step.REST;
         }
+        Relation relation = history.relationOf(own, source.get());
         if (view.isAttached(backend)) {
             // One that was promoted a moment ago is not the cluster's primary yet.
-            return own.timeline() > source.get().timeline() ? Step.REST : Step.DETACH;
+            return relation == Relation.DESCENDANT ? Step.REST : Step.DETACH;
         }
-        if (means.local() && own.timeline() < source.get().timeline()) {
+        if (means.local()
+                && relation != Relation.DESCENDANT
+                && own.timeline() != source.get().timeline()) {
             return Step.DEMOTE;
         }
         trouble = secondPrimary();
         return Step.REST;
     }
 
+    private Step asClusterPrimary(Report own) {
+        Step step =
+                !means.local()
+                        ? Step.REST
+                        : progress.hasStalledTooLong()
+                                ? Step.TERMINATE
+                                : own.has(Flag.CHECKPOINT_DUE) ? Step.CHECKPOINT : Step.REST;
+        if (step == Step.REST) {
+            forgetFailure();
+        }
+        Trouble refusal = failure.code() == Code.WAL_STALLED ? failure : Trouble.NONE;
+        trouble = firstOf(refusal, progress.trouble(), Slots.unused(own));
+        return step;
+    }
+
     /// The primary was not asked, or does not answer.
     private Step alone(ClusterView view, Report own) {
         if (streamed && !needsPrimary(view, own)) {
             forgetFailure();
-            trouble = Slots.unused(own);
+            trouble = firstOf(replayTrouble(own), Slots.unused(own));
         }
         return Step.REST;
     }
@@ -349,22 +474,13 @@ public final class Upkeep {
         if (cutOff.holds(now, source) && !own.streamsFrom(primary)) {
             return Step.REST;
         }
-        if (own.timeline() > source.timeline()) {
-            // The primary may be the one that is outdated: a failover has cut this standby off for
-            // a reason.
-            if (hasPassed(movedAt, STALLED)) {
-                trouble =
-                        Trouble.needsCopy(
-                                Code.AHEAD_OF_PRIMARY,
-                                backend,
-                                "it is on timeline "
-                                        + own.timeline()
-                                        + ", which is later than the primary's");
-            }
-            return stalled(view) ? Step.DETACH : Step.REST;
+        Optional<Step> repair = compare(view, own, source, history);
+        if (repair.isPresent()) {
+            return repair.get();
         }
-        if (history.hasLeft(own, source)) {
-            return diverged(view, source);
+        if (own.has(Flag.NEEDS_RESTART)) {
+            trouble = firstOf(failure, replayTrouble(own));
+            return detachOr(view, restart(own));
         }
         if (own.streamsFrom(primary) && own.receiver().managed()) {
             return following(view, own, source);
@@ -373,23 +489,48 @@ public final class Upkeep {
             return foreign(view, own, source);
         }
         if (hasPassed(movedAt, STALLED) && history.isGoneFor(own)) {
-            return unusable(
-                    view,
-                    Optional.of(source),
-                    Trouble.needsCopy(
-                            Code.LOG_MISSING,
-                            backend,
-                            "the primary no longer has the log that it needs: its slot was missing, or it was away too long"));
+            return walMissing(view, Optional.of(source));
         }
         if (hasPassed(movedAt, STALLED) && trouble.isNone()) {
-            trouble =
-                    new Trouble(
-                            Code.NOT_STREAMING,
-                            "it receives nothing from the primary",
-                            "see PostgreSQL's log there; if nothing helps: pgwatchdog database copy "
-                                    + backend);
+            trouble = whyNotStreaming(own);
         }
         return stalled(view) ? Step.DETACH : Step.FOLLOW;
+    }
+
+    private Step walMissing(ClusterView view, Optional<Report> source) {
+        return unusable(
+                view,
+                source,
+                Trouble.needsCopy(
+                        Code.LOG_MISSING,
+                        backend,
+                        "the primary no longer has the WAL that it needs: its slot was missing, or it was away too long"));
+    }
+
+    /// A server is not stopped if it would not start again.
+    private static Step restart(Report own) {
+        return warning(own, Code.CONFIGURATION_ERROR).isNone() ? Step.RESTART : Step.REST;
+    }
+
+    /// The WAL receiver starts only when all WAL has been replayed, and learns of a new primary only by a reload.
+    private Trouble whyNotStreaming(Report own) {
+        return firstOf(
+                warning(own, Code.CONFIGURATION_ERROR),
+                replayTrouble(own),
+                warning(own, Code.REPLAY_BLOCKED),
+                new Trouble(
+                        Code.NOT_STREAMING,
+                        "it receives nothing from the primary",
+                        "see PostgreSQL's log there; if nothing helps: pgwatchdog database copy "
+                                + backend));
+    }
+
+    private static Trouble replayTrouble(Report own) {
+        return warning(own, Code.REPLAY_PAUSED);
+    }
+
+    private static Trouble warning(Report own, Code code) {
+        return own.details().warning(code).orElse(Trouble.NONE);
     }
 
     private boolean stalled(ClusterView view) {
@@ -424,8 +565,9 @@ public final class Upkeep {
             order = Order.NONE;
         }
         forgetFailure();
-        trouble = Trouble.NONE;
+        trouble = firstOf(own.trouble(), replayTrouble(own));
         return attachment.isWanted()
+                        && trouble.isNone()
                         && !view.isAttached(backend)
                         && own.lagBehind(source) <= LAG_MAX
                 ? Step.ATTACH
@@ -478,6 +620,7 @@ public final class Upkeep {
             case COPY, REWIND -> {
                 order = order == Order.COPY ? Order.FOLLOW : order;
                 written = 0;
+                stray = Trouble.NONE;
                 forgetFailure();
             }
             // It may end again at once, as with a full disk.
@@ -490,7 +633,8 @@ public final class Upkeep {
                 failure = Trouble.NONE;
                 restUntil = now.plus(AGAIN);
             }
-            case REST, DEMOTE, ATTACH, DETACH -> {}
+            case RESTART, CHECKPOINT -> restUntil = now.plus(AGAIN);
+            case REST, DEMOTE, ATTACH, DETACH, TERMINATE -> {}
         }
     }
 

@@ -14,15 +14,26 @@ public record WalHistory(List<WalPosition> ends, long oldest) {
         ends = List.copyOf(ends);
     }
 
-    /// Whether a standby has replayed something that this primary never had.
+    /// Whether a server has WAL that this primary never had.
     ///
     /// @param primary the report of the primary that has this history
     public boolean hasLeft(Report standby, Report primary) {
-        return standby.timeline() != primary.timeline()
-                && ends.stream()
-                        .noneMatch(end ->
-                                end.timeline() == standby.timeline()
-                                        && standby.server().replayed() <= end.offset());
+        // A running standby can still discard what it has received and not replayed.
+        Lineage own =
+                standby.is(Report.State.STANDBY) && standby.timeline() != primary.timeline()
+                        ? new Lineage(
+                                new WalPosition(standby.timeline(), standby.server().replayed()),
+                                standby.details().history())
+                        : Lineage.of(standby);
+        Lineage theirs = new Lineage(primary.position(), ends);
+        boolean listed = ends.stream().anyMatch(end -> end.timeline() == standby.timeline());
+        return own.relationTo(theirs) != Lineage.Relation.SAME_TIMELINE
+                && !(listed && theirs.contains(own));
+    }
+
+    /// What the timeline of a server is to that of this primary.
+    Lineage.Relation relationOf(Report server, Report primary) {
+        return Lineage.of(server).relationTo(new Lineage(primary.position(), ends));
     }
 
     /// Whether the primary has removed what that standby needs next.

@@ -1,0 +1,105 @@
+package org.pgwatchdog.replication.rules;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.pgwatchdog.database.WalPosition;
+
+/// The part of a [Report] that decides whether a server can take part in a failover. Nodes of earlier releases do not send
+/// it; their reports have [#NONE].
+///
+/// @param history the ancestors of its timeline with their switch points, the oldest first; at most [#HISTORY_MAX]
+/// @param upstream the backend that `primary_conninfo` names, even on a primary; otherwise as [Report.Receiver#source]
+/// @param settings the running values of the parameters that should be equal on all servers
+/// @param warnings problems that do not keep it from serving now
+public record Details(
+        List<WalPosition> history,
+        int upstream,
+        List<Flag> flags,
+        Map<String, String> settings,
+        List<Trouble> warnings) {
+    public static final Details NONE =
+            new Details(List.of(), Report.Receiver.NOBODY, List.of(), Map.of(), List.of());
+
+    /// A report has only this many of the latest ancestors, which keeps it small.
+    public static final int HISTORY_MAX = 64;
+
+    /// The parameters that must be at least as large on a standby as on its primary.
+    public static final List<String> LIMITS =
+            List.of(
+                    "max_connections",
+                    "max_worker_processes",
+                    "max_wal_senders",
+                    "max_prepared_transactions",
+                    "max_locks_per_transaction");
+
+    /// Facts about a server. Their names are sent to other nodes, so they must not change.
+    public enum Flag {
+        /// It has been a primary, and replays only its own WAL until it has been compared with the current primary.
+        ISOLATED,
+        /// WAL replay is paused.
+        REPLAY_PAUSED,
+        /// Replay is paused because one of [#LIMITS] is too low. Resuming it would shut the server down.
+        NEEDS_RESTART,
+        /// Replay waits for a query.
+        REPLAY_BLOCKED,
+        /// Replay waits for a `restore_command` that does not return.
+        RESTORE_HANGS,
+        /// A configuration file has an error that makes PostgreSQL ignore every reload.
+        RELOAD_FAILS,
+        /// `synchronous_commit` is `off` or `local`, so commits do not wait for standbys.
+        COMMITS_LOCALLY,
+        /// Commits on this primary wait for a synchronous standby that does not confirm them.
+        COMMITS_WAIT,
+        /// A process of this primary is waiting for WAL to be written.
+        WRITING_WAL,
+        /// This primary has not completed a checkpoint since its promotion.
+        CHECKPOINT_DUE,
+        /// A flag of a later release.
+        UNKNOWN
+    }
+
+    public Details {
+        history =
+                List.copyOf(
+                        history.subList(Math.max(0, history.size() - HISTORY_MAX), history.size()));
+        flags = List.copyOf(flags);
+        settings = Collections.unmodifiableMap(new TreeMap<>(settings));
+        warnings = List.copyOf(warnings);
+    }
+
+    public Details withHistory(List<WalPosition> other) {
+        return new Details(other, upstream, flags, settings, warnings);
+    }
+
+    public Details with(Flag flag) {
+        List<Flag> more = Stream.concat(flags.stream(), Stream.of(flag)).distinct().toList();
+        return new Details(history, upstream, more, settings, warnings);
+    }
+
+    /// Adds a warning, unless it is [Trouble#NONE].
+    public Details with(Trouble warning) {
+        List<Trouble> more = Stream.concat(warnings.stream(), Stream.of(warning)).toList();
+        return warning.isNone() ? this : new Details(history, upstream, flags, settings, more);
+    }
+
+    /// The first warning of this kind.
+    public Optional<Trouble> warning(Trouble.Code code) {
+        return warnings.stream().filter(one -> one.code() == code).findFirst();
+    }
+
+    /// Those of [#LIMITS] that are lower here than on that server.
+    List<String> limitsBelow(Details other) {
+        return LIMITS.stream()
+                .filter(name -> number(name) >= 0 && number(name) < other.number(name))
+                .toList();
+    }
+
+    private long number(String name) {
+        String value = settings.getOrDefault(name, "");
+        return value.matches("[0-9]{1,18}") ? Long.parseLong(value) : -1;
+    }
+}

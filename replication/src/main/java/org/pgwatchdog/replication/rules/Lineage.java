@@ -1,0 +1,103 @@
+package org.pgwatchdog.replication.rules;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.pgwatchdog.database.WalPosition;
+
+/// A position in the WAL together with the timeline history that leads to it.
+///
+/// The number of a timeline says nothing about which server has the newer data: a standby that was promoted by mistake has a
+/// higher number than the primary, and two promotions can choose the same number. Only the history shows what two servers
+/// have in common.
+///
+/// @param ancestors the earlier timelines with their switch points, the oldest first. The oldest ones may be missing, and a
+///     node of an earlier release reports none; the missing part is assumed to be common to both servers
+record Lineage(WalPosition position, List<WalPosition> ancestors) {
+    /// What one timeline is to another.
+    enum Relation {
+        SAME_TIMELINE,
+        /// The other timeline branched off from this one, directly or not.
+        ANCESTOR,
+        /// This timeline branched off from the other one, directly or not.
+        DESCENDANT,
+        /// Both branched off from a third.
+        UNRELATED
+    }
+
+    /// @param commonEnd the LSN up to which both have the same WAL
+    private record Comparison(Relation relation, long commonEnd) {}
+
+    static Lineage of(Report report) {
+        return new Lineage(report.position(), report.details().history());
+    }
+
+    Relation relationTo(Lineage other) {
+        return compare(other).relation();
+    }
+
+    /// How many bytes of its WAL the other one lacks.
+    long bytesMissingIn(Lineage other) {
+        return position.offset() - compare(other).commonEnd();
+    }
+
+    /// Whether it has all WAL of the other one.
+    boolean contains(Lineage other) {
+        Comparison comparison = compare(other);
+        return comparison.commonEnd() == other.position.offset()
+                && (comparison.relation() == Relation.SAME_TIMELINE
+                        || comparison.relation() == Relation.DESCENDANT);
+    }
+
+    /// Whether it has WAL of the other one's timeline beyond that one's position, whatever followed afterwards.
+    boolean continues(Lineage other) {
+        return contains(other)
+                && path().stream()
+                        .anyMatch(end ->
+                                end.timeline() == other.position.timeline()
+                                        && end.offset() > other.position.offset());
+    }
+
+    private List<WalPosition> path() {
+        return Stream.concat(ancestors.stream(), Stream.of(position)).toList();
+    }
+
+    private Comparison compare(Lineage other) {
+        long first = Math.max(path().getFirst().timeline(), other.path().getFirst().timeline());
+        List<WalPosition> ours = from(first);
+        List<WalPosition> theirs = other.from(first);
+        long shorter = Math.min(position.offset(), other.position.offset());
+        if (ours.isEmpty() || theirs.isEmpty()) {
+            return new Comparison(
+                    ours.isEmpty() ? Relation.ANCESTOR : Relation.DESCENDANT, shorter);
+        }
+        long common = Math.min(shorter, Math.max(endBefore(first), other.endBefore(first)));
+        for (int index = 0; ours.get(index).timeline() == theirs.get(index).timeline(); index++) {
+            common = Math.min(ours.get(index).offset(), theirs.get(index).offset());
+            boolean oursEnds = index == ours.size() - 1;
+            boolean theirsEnds = index == theirs.size() - 1;
+            if (oursEnds) {
+                return new Comparison(
+                        theirsEnds ? Relation.SAME_TIMELINE : Relation.ANCESTOR, common);
+            }
+            if (theirsEnds) {
+                return new Comparison(Relation.DESCENDANT, common);
+            }
+            if (!ours.get(index).equals(theirs.get(index))) {
+                break;
+            }
+        }
+        return new Comparison(Relation.UNRELATED, common);
+    }
+
+    private List<WalPosition> from(long timeline) {
+        return path().stream().filter(end -> end.timeline() >= timeline).toList();
+    }
+
+    private long endBefore(long timeline) {
+        return ancestors.stream()
+                .filter(end -> end.timeline() < timeline)
+                .mapToLong(WalPosition::offset)
+                .max()
+                .orElse(0);
+    }
+}

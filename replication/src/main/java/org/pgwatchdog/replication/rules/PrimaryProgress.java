@@ -1,0 +1,66 @@
+package org.pgwatchdog.replication.rules;
+
+import java.time.Duration;
+import org.pgwatchdog.replication.rules.Details.Flag;
+import org.pgwatchdog.replication.rules.Trouble.Code;
+
+/// Notices a primary that answers queries but completes no commits, which no health check detects.
+final class PrimaryProgress {
+    /// How long commits must have been stuck before an operator is told.
+    private static final Duration NOTICE = Duration.ofSeconds(5);
+
+    private final Duration stallTimeout;
+    private Duration now = Duration.ZERO;
+    private Duration flushedAt = Duration.ZERO;
+    private Duration confirmedAt = Duration.ZERO;
+    private Report last = Report.unknown(-1);
+
+    /// @param stallTimeout zero if a primary is never terminated
+    PrimaryProgress(Duration stallTimeout) {
+        this.stallTimeout = stallTimeout;
+    }
+
+    /// Takes note of one report. Both conditions must hold in consecutive reports, because each is normal for a moment.
+    void note(Duration time, Report own) {
+        now = time;
+        if (!persists(own, Flag.WRITING_WAL) || !own.position().equals(last.position())) {
+            flushedAt = now;
+        }
+        if (!persists(own, Flag.COMMITS_WAIT)) {
+            confirmedAt = now;
+        }
+        last = own;
+    }
+
+    private boolean persists(Report own, Flag flag) {
+        return own.has(flag) && last.has(flag);
+    }
+
+    /// Whether the primary has been unable to write WAL for longer than the operator allows.
+    boolean hasStalledTooLong() {
+        return !stallTimeout.isZero() && now.minus(flushedAt).compareTo(stallTimeout) >= 0;
+    }
+
+    /// Why commits do not complete; [Trouble#NONE] if they do.
+    Trouble trouble() {
+        if (now.minus(flushedAt).compareTo(NOTICE) >= 0) {
+            return new Trouble(
+                    Code.WAL_STALLED,
+                    "it cannot commit, because writes to pg_wal do not complete",
+                    stallTimeout.isZero()
+                            ? "check the storage; set replication_stall_timeout to have such a primary replaced"
+                            : "check the storage; the primary is replaced after "
+                                    + stallTimeout.toSeconds()
+                                    + " s");
+        }
+        if (now.minus(confirmedAt).compareTo(NOTICE) >= 0) {
+            return new Trouble(
+                    Code.COMMITS_WAIT,
+                    "commits wait for a synchronous standby (synchronous_standby_names = '"
+                            + last.server().synchronousNames()
+                            + "')",
+                    "bring a standby back, or clear synchronous_standby_names and reload to commit without one");
+        }
+        return Trouble.NONE;
+    }
+}

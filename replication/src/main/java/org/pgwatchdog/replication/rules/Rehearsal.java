@@ -1,0 +1,213 @@
+package org.pgwatchdog.replication.rules;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.pgwatchdog.replication.rules.Details.Flag;
+import org.pgwatchdog.replication.rules.Report.Activity;
+import org.pgwatchdog.replication.rules.Report.Receiver;
+import org.pgwatchdog.replication.rules.Report.State;
+import org.pgwatchdog.replication.rules.Succession.Step;
+
+/// Predicts a failover by running [Succession] on the current reports as if the primary's host had been lost. Its steps
+/// change only the copies of the reports.
+public final class Rehearsal {
+    /// A failover needs a few steps only: cut off, catch up, promote.
+    private static final int STEPS_MAX = 8;
+
+    private final Map<Integer, String> names;
+    private final ClusterView view;
+    private final Report primary;
+    private final Succession succession;
+    private final SortedMap<Integer, Report> reports = new TreeMap<>();
+
+    private Rehearsal(
+            Map<Integer, String> names,
+            FailoverLimits limits,
+            ClusterView view,
+            Report primary,
+            Collection<Report> current) {
+        this.names = names;
+        this.view = view;
+        this.primary = primary;
+        this.succession =
+                new Succession(
+                        names, new Succession.Wish(primary.backend(), -1, false, primary), limits);
+        current.forEach(one -> reports.put(one.backend(), one));
+        reports.put(primary.backend(), Report.unknown(primary.backend()));
+    }
+
+    /// What an automatic failover would do now.
+    ///
+    /// @param names the `application_name` of each backend
+    /// @param reports one for each backend
+    public static Forecast forecast(
+            Map<Integer, String> names,
+            FailoverLimits limits,
+            ClusterView view,
+            Collection<Report> reports) {
+        Optional<Report> primary =
+                reports.stream()
+                        .filter(one -> one.backend() == view.primary() && one.is(State.PRIMARY))
+                        .findFirst();
+        List<Forecast.Warning> warnings = warnings(primary, reports);
+        if (primary.isEmpty()) {
+            String obstacle =
+                    !view.inTouch()
+                            ? "this node has no leader with a quorum"
+                            : view.primary() < 0
+                                    ? "the cluster has no primary"
+                                    : "backend "
+                                            + view.primary()
+                                            + " does not answer as the primary";
+            return new Forecast(view.primary(), -1, 0, false, obstacle, warnings);
+        }
+        return new Rehearsal(names, limits, view, primary.get(), reports).run(warnings);
+    }
+
+    private Forecast run(List<Forecast.Warning> warnings) {
+        int successor = -1;
+        String obstacle = "";
+        for (int count = 0; count < STEPS_MAX && successor < 0 && obstacle.isEmpty(); count++) {
+            switch (succession.next(Succession.PATIENCE, view, reports.values())) {
+                case Step.Done(int backend) -> successor = backend;
+                case Step.Promote(int backend) -> successor = backend;
+                case Step.Attach(int backend) -> successor = backend;
+                case Step.Wait(String reason) -> obstacle = reason.replace(Succession.FORCE, "");
+                case Step.Demote(int backend) ->
+                        reports.put(backend, report(backend).with(State.STANDBY));
+                case Step.CutOff(List<Integer> backends) -> backends.forEach(this::cutOff);
+                case Step.CatchUp(int backend, int source) -> catchUp(backend, source);
+            }
+        }
+        if (obstacle.isEmpty()) {
+            obstacle =
+                    successor < 0 ? "no standby can be promoted" : whyCommitsWouldWait(successor);
+        }
+        return new Forecast(
+                primary.backend(),
+                successor,
+                succession.lossBytes(),
+                DataLoss.isSynchronous(primary),
+                obstacle,
+                warnings);
+    }
+
+    private Report report(int backend) {
+        return Objects.requireNonNull(reports.get(backend));
+    }
+
+    private void cutOff(int backend) {
+        Report before = report(backend);
+        // After a restart, a standby knows how much WAL it has only when it has replayed all of it.
+        boolean stuck =
+                before.receiver().activity() == Activity.BUSY && !Fitness.replaysPromptly(before);
+        int source = before.has(Flag.RELOAD_FAILS) ? before.receiver().source() : Receiver.NOBODY;
+        reports.put(
+                backend,
+                before.with(
+                        new Receiver(source, stuck ? Activity.BUSY : Activity.ABSENT, "", false)));
+    }
+
+    private void catchUp(int backend, int source) {
+        Report before = report(backend);
+        if (!Fitness.replaysPromptly(before)) {
+            succession.catchUpFailed();
+            return;
+        }
+        Report.Server server = before.server();
+        long end = report(source).position().offset();
+        reports.put(
+                backend,
+                new Report(
+                        backend,
+                        before.state(),
+                        before.systemId(),
+                        report(source).position(),
+                        new Report.Server(
+                                server.version(),
+                                end,
+                                server.receiver(),
+                                server.synchronousNames(),
+                                server.slots()),
+                        before.trouble(),
+                        before.details()));
+    }
+
+    /// A new primary is of no use while too few standbys can follow it to confirm its commits.
+    private String whyCommitsWouldWait(int backend) {
+        Report successor = report(backend);
+        String setting = successor.server().synchronousNames();
+        SynchronousStandbys required = SynchronousStandbys.of(setting);
+        List<String> away =
+                reports.values().stream()
+                        .filter(one -> !canFollow(one, successor))
+                        .map(one -> names.getOrDefault(one.backend(), ""))
+                        .toList();
+        long available =
+                names.values().stream()
+                        .filter(name -> required.includes(name) && !away.contains(name))
+                        .count();
+        return !DataLoss.isSynchronous(successor) || available >= required.count()
+                ? ""
+                : "backend "
+                        + backend
+                        + " would be promoted, but its commits would wait, because too few standbys could follow it for"
+                        + " synchronous_standby_names = '"
+                        + setting
+                        + "'";
+    }
+
+    private boolean canFollow(Report one, Report successor) {
+        return one.backend() != successor.backend()
+                && one.is(State.STANDBY)
+                && one.receiver().isCutOff()
+                && Fitness.objection(one, primary).isEmpty()
+                && (!one.has(Flag.REPLAY_PAUSED) || one.has(Flag.NEEDS_RESTART));
+    }
+
+    private static List<Forecast.Warning> warnings(
+            Optional<Report> primary, Collection<Report> reports) {
+        List<Forecast.Warning> warnings = new ArrayList<>();
+        for (Report one : reports) {
+            List<Trouble> troubles = new ArrayList<>(one.details().warnings());
+            Trouble.Code code = one.trouble().code();
+            if (code == Trouble.Code.COMMITS_WAIT || code == Trouble.Code.WAL_STALLED) {
+                troubles.add(one.trouble());
+            }
+            primary.filter(_ -> one.is(State.STANDBY))
+                    .flatMap(it -> differences(one, it))
+                    .ifPresent(troubles::add);
+            troubles.forEach(it -> warnings.add(new Forecast.Warning(one.backend(), it)));
+        }
+        return warnings;
+    }
+
+    private static Optional<Trouble> differences(Report standby, Report primary) {
+        List<String> found = new ArrayList<>();
+        standby.details()
+                .settings()
+                .forEach((name, value) -> {
+                    String wanted = primary.details().settings().getOrDefault(name, value);
+                    if (!wanted.equals(value)) {
+                        found.add("%s is '%s' here and '%s' there".formatted(name, value, wanted));
+                    }
+                });
+        if (DataLoss.isSynchronous(primary) && standby.server().synchronousNames().isBlank()) {
+            found.add("synchronous_standby_names is empty here");
+        }
+        return found.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        new Trouble(
+                                Trouble.Code.SETTINGS_DIFFER,
+                                "its settings differ from the primary's: "
+                                        + String.join(", ", found),
+                                "use the same values on all hosts"));
+    }
+}
