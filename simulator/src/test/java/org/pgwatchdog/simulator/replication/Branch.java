@@ -21,6 +21,9 @@ final class Branch {
     /// Up to here its commits were confirmed by synchronous standbys and acknowledged to a client.
     long acknowledged;
 
+    /// Whether an operator began it by mistake, beside the cluster's primary.
+    boolean stray;
+
     /// The first timeline.
     Branch() {
         number = 1;
@@ -37,6 +40,11 @@ final class Branch {
     /// The branch on which this record was written.
     Branch at(long record) {
         return record > fork || ancestors.isEmpty() ? this : ancestors.getFirst().at(record);
+    }
+
+    /// Whether this is that branch, or has grown out of it.
+    boolean isOrFollows(Branch other) {
+        return equals(other) || ancestors.contains(other);
     }
 
     /// What its history file says.

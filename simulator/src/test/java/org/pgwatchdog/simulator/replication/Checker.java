@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 
 /// Holds the rules to their promises. It sees the truth of the world, not the reports. A complaint ends the run.
@@ -14,6 +15,9 @@ final class Checker {
     static final String SECOND_PROMOTION = "two promotions for one vacancy";
     static final String OVERWRITTEN = "a database is overwritten without a whole primary";
     static final String OPERATOR_OVERRULED = "the operator is overruled";
+    static final String EXCESSIVE_LOSS = "a failover loses more WAL than the limit";
+    static final String KNOWN_PROBLEM = "a server with a known problem is promoted";
+    static final String UNCOMPARED_REPLAY = "a former primary replays WAL of another history";
     static final String NOT_WELL = "not well after the faults";
     static final String SLOT_GROWS = "a slot grows without limit";
 
@@ -67,6 +71,49 @@ final class Checker {
 
     int promotions() {
         return branches.size() - 1;
+    }
+
+    Branch current() {
+        return current;
+    }
+
+    void strayed(Branch branch) {
+        branches.add(branch);
+    }
+
+    /// A leader has chosen this successor.
+    ///
+    /// @param primary the most that it knows of the lost primary; unknown if that server takes part itself
+    void ordersPromotion(Report successor, Report primary) {
+        Trouble.Code code = successor.trouble().code();
+        if (code == Trouble.Code.AHEAD_OF_PRIMARY
+                || code == Trouble.Code.SECOND_PRIMARY
+                || code == Trouble.Code.REWIND_REFUSED
+                || code == Trouble.Code.LOG_MISSING) {
+            throw new Complaint(KNOWN_PROBLEM, "backend " + successor.backend() + ": " + code);
+        }
+        long loss =
+                (primary.position().offset() - successor.position().offset()) / Branch.RECORD_BYTES;
+        Plan plan = world.plan;
+        if (plan.confirmations() == 0
+                && plan.maxLoss() >= 0
+                && loss > plan.maxLoss()
+                && successor.timeline() <= primary.timeline()) {
+            throw new Complaint(
+                    EXCESSIVE_LOSS,
+                    "backend " + successor.backend() + " lacks " + loss + " records");
+        }
+    }
+
+    /// A former primary is pointed at this source.
+    void released(SimPostgres database, SimPostgres source) {
+        if (!source.has(database.branch, database.end) && !isTwin(database)) {
+            replaysUncompared(database);
+        }
+    }
+
+    void replaysUncompared(SimPostgres database) {
+        throw new Complaint(UNCOMPARED_REPLAY, "backend " + database.id);
     }
 
     /// An old primary must not acknowledge what its successor lacks.

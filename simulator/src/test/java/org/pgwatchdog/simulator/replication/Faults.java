@@ -19,6 +19,7 @@ final class Faults {
 
     private final World world;
     private boolean active;
+    private boolean strayed;
 
     private enum Kind {
         CRASH,
@@ -35,7 +36,13 @@ final class Faults {
         FALSE_ALARM,
         NEW_LEADER,
         OPERATOR_DETACHES,
-        OPERATOR_STOPS
+        OPERATOR_STOPS,
+        OPERATOR_PROMOTES_A_STANDBY,
+        LONG_QUERY,
+        MAX_CONNECTIONS_RAISED,
+        TYPO_IN_CONFIGURATION,
+        CRASH_WITH_SUBTRANSACTIONS,
+        WAL_DISK_HANGS
     }
 
     Faults(World world) {
@@ -111,12 +118,41 @@ final class Faults {
             }
             case NEW_LEADER -> world.cluster.loseLeader();
             case OPERATOR_DETACHES -> detach(database);
+            case OPERATOR_PROMOTES_A_STANDBY -> promoteByMistake(database);
+            case LONG_QUERY -> database.blockedUntil = until;
+            case MAX_CONNECTIONS_RAISED ->
+                    database.needsRestart =
+                            database.standby
+                                    && database.answers()
+                                    && !database.isolated
+                                    && !database.isPromoting();
+            case TYPO_IN_CONFIGURATION -> database.misconfiguredUntil = until;
+            case CRASH_WITH_SUBTRANSACTIONS -> {
+                database.overflowed |= database.isPrimary();
+                database.crash();
+            }
+            case WAL_DISK_HANGS -> database.stalledUntil = until;
             case OPERATOR_STOPS -> {
                 if (database.answers() && isIdle(host)) {
                     database.stop();
                     world.checker.stoppedByOperator(id);
                 }
             }
+        }
+    }
+
+    /// Only in a cluster that is well, and only once. The primary must go on, or the new timeline would be a harmless successor.
+    private void promoteByMistake(SimPostgres database) {
+        int primary = world.cluster.primary();
+        if (!strayed
+                && world.plan.size() > 2
+                && !world.cluster.isFailingOver()
+                && database.streamsFrom(primary)
+                && database.replayed == database.end
+                && !database.isPromoting()
+                && world.databases.get(primary).isPrimary()) {
+            strayed = true;
+            database.strayOff();
         }
     }
 

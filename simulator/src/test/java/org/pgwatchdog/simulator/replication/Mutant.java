@@ -1,8 +1,10 @@
 package org.pgwatchdog.simulator.replication;
 
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Report.Receiver;
 import org.pgwatchdog.replication.rules.Report.State;
+import org.pgwatchdog.replication.rules.Trouble;
 
 /// A rule that is taken out: it gets doctored reports, or its step is skipped. Each names the promise that breaks then.
 enum Mutant {
@@ -14,6 +16,10 @@ enum Mutant {
     BELIEVES_AN_OLD_REPORT_OF_THE_PRIMARY(Checker.OVERWRITTEN),
     TAKES_A_SHUTDOWN_FOR_A_CRASH(Checker.OPERATOR_OVERRULED),
     ATTACHES_WHATEVER_STREAMS(Checker.OPERATOR_OVERRULED),
+    RANKS_BY_TIMELINE_NUMBER(Checker.LOST_COMMIT),
+    IGNORES_THE_LOSS_LIMIT(Checker.EXCESSIVE_LOSS),
+    PROMOTES_DESPITE_A_KNOWN_PROBLEM(Checker.KNOWN_PROBLEM),
+    STARTS_A_FORMER_PRIMARY_WITH_THE_ARCHIVE(Checker.UNCOMPARED_REPLAY),
     NEVER_REWINDS(Checker.NOT_WELL),
     ASKS_FOR_NO_SLOT(Checker.NOT_WELL),
     KEEPS_ALL_SLOTS(Checker.SLOT_GROWS);
@@ -33,6 +39,8 @@ enum Mutant {
             case IGNORES_SYNCHRONOUS_STANDBYS -> with(report, report.receiver(), "");
             case OVERLOOKS_A_PROMOTION ->
                     report.is(State.PROMOTING) ? report.with(State.AWAITS_COPY) : report;
+            case RANKS_BY_TIMELINE_NUMBER -> report.with(Details.NONE).with(Trouble.NONE);
+            case PROMOTES_DESPITE_A_KNOWN_PROBLEM -> report.with(Trouble.NONE);
             default -> report;
         };
     }
@@ -57,6 +65,7 @@ enum Mutant {
                         receiver,
                         synchronousNames,
                         server.slots()),
-                report.trouble());
+                report.trouble(),
+                report.details());
     }
 }

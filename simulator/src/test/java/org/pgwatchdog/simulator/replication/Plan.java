@@ -1,11 +1,13 @@
 package org.pgwatchdog.simulator.replication;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.simulator.Prng;
 
 /// How the cluster of one seed is configured.
@@ -15,13 +17,17 @@ import org.pgwatchdog.simulator.Prng;
 /// @param listed the backends in `synchronous_standby_names`
 /// @param fenced `primary_fencing`
 /// @param autoCopy `replication_auto_copy`
+/// @param archive whether all servers share a WAL archive and have a `restore_command`
+/// @param maxLoss `replication_max_loss` in records; negative for no limit
 record Plan(
         int size,
         int confirmations,
         boolean any,
         List<Integer> listed,
         boolean fenced,
-        boolean autoCopy) {
+        boolean autoCopy,
+        boolean archive,
+        int maxLoss) {
     /// `replication_slot_limit` in records.
     static final long SLOT_LIMIT = 400;
 
@@ -39,7 +45,13 @@ record Plan(
                 chance.below(2) == 0,
                 listed,
                 chance.below(2) == 0,
-                chance.below(2) == 0);
+                chance.below(2) == 0,
+                chance.below(2) == 0,
+                chance.below(4) == 0 ? -1 : chance.below(4));
+    }
+
+    FailoverLimits limits() {
+        return new FailoverLimits(maxLoss * Branch.RECORD_BYTES, Duration.ofSeconds(15));
     }
 
     static String nameOf(int backend) {

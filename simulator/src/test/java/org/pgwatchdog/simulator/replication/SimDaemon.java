@@ -1,6 +1,8 @@
 package org.pgwatchdog.simulator.replication;
 
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.pgwatchdog.replication.Order;
@@ -16,6 +18,12 @@ final class SimDaemon {
     private final World world;
 
     Report lastPrimary = Report.of(-1, State.UNKNOWN);
+
+    /// When the report of the primary was made.
+    private long lastPrimaryAt = -1;
+
+    /// The highest timeline that each server is known to have used.
+    final SortedMap<Integer, Long> timelines = new TreeMap<>();
 
     /// How many steps of failovers its own database was ordered to take.
     long failoverOrders;
@@ -77,10 +85,7 @@ final class SimDaemon {
                 reply -> {
                     if (!over[0]) {
                         over[0] = true;
-                        reply.filter(it ->
-                                        it.is(State.PRIMARY)
-                                                && it.backend() == host.view().primary())
-                                .ifPresent(it -> lastPrimary = it);
+                        reply.ifPresent(this::note);
                         then.accept(reply);
                     }
                 };
@@ -105,7 +110,14 @@ final class SimDaemon {
                                                 ? Optional.of(actor.report(order.backend()))
                                                 : Optional.empty();
                                 if (getsThrough(target)) {
-                                    after(world.latency(), () -> once.accept(report));
+                                    Report seen = actor.lastPrimary;
+                                    long seenAt = actor.lastPrimaryAt;
+                                    after(
+                                            world.latency(),
+                                            () -> {
+                                                notePrimary(seen, seenAt);
+                                                once.accept(report);
+                                            });
                                 }
                             };
                     if (refused) {
@@ -114,6 +126,23 @@ final class SimDaemon {
                         actor.carryOut(order, reply);
                     }
                 });
+    }
+
+    private void note(Report report) {
+        if (report.is(State.PRIMARY) && report.backend() == host.view().primary()) {
+            notePrimary(report, world.now());
+        }
+        lastPrimary = lastPrimary.advancedTo(report);
+        timelines.merge(report.backend(), report.timeline(), Math::max);
+    }
+
+    private void notePrimary(Report report, long at) {
+        lastPrimary =
+                at > lastPrimaryAt
+                        ? report.advancedTo(lastPrimary)
+                        : lastPrimary.advancedTo(report);
+        lastPrimaryAt = Math.max(at, lastPrimaryAt);
+        timelines.merge(report.backend(), report.timeline(), Math::max);
     }
 
     private boolean getsThrough(SimHost target) {
@@ -143,6 +172,17 @@ final class SimDaemon {
             return;
         }
         failoverOrders += here ? 1 : 0;
+        if (here
+                && !changing
+                && order.kind() == Order.Kind.PROMOTE
+                && database.isolated
+                && database.phase == SimPostgres.Phase.RUNNING
+                && !database.answers()) {
+            promoting = database.id;
+            database.promote(0);
+            await(5000, database::isPrimary, done);
+            return;
+        }
         if ((here && changing) || !database.answers()) {
             after(1000, () -> done.accept(false));
             return;
@@ -158,13 +198,19 @@ final class SimDaemon {
             case CUT_OFF -> {
                 database.receiveFrom(Receiver.NOBODY, false);
                 world.checker.cutOff(database);
-                await(3000, () -> database.answer().receiver().isCutOff(), done);
+                await(
+                        3000,
+                        () -> database.answer().receiver().isCutOff() || database.isMisconfigured(),
+                        done);
             }
             case CATCH_UP, FOLLOW -> {
                 database.receiveFrom(order.other(), order.kind() == Order.Kind.FOLLOW);
+                if (order.kind() == Order.Kind.FOLLOW && world.plan.confirmations() > 0) {
+                    database.blockedUntil = 0;
+                }
                 done.accept(true);
             }
-            case PROMOTE -> promote(database, done);
+            case PROMOTE -> promote(database, order.other(), done);
             default -> throw new IllegalArgumentException(order + " is no step of a failover");
         }
     }
@@ -172,7 +218,8 @@ final class SimDaemon {
     void demote(SimPostgres database, Consumer<Boolean> done) {
         changing = true;
         database.stop();
-        database.standby = true;
+        database.markStandby();
+        database.awaitsRestart = true;
         after(
                 world.chance.between(100, 1500),
                 () -> {
@@ -187,7 +234,12 @@ final class SimDaemon {
                 });
     }
 
-    private void promote(SimPostgres database, Consumer<Boolean> done) {
+    private void promote(SimPostgres database, int reserved, Consumer<Boolean> done) {
+        if (database.needsRestart && database.id == host.id) {
+            demote(database, _ -> done.accept(false));
+            return;
+        }
+        database.blockedUntil = 0;
         await(
                 2000,
                 () -> database.replayed == database.end,
@@ -198,7 +250,7 @@ final class SimDaemon {
                     }
                     if (database.standby && !database.isPromoting()) {
                         promoting = database.id;
-                        database.promote();
+                        database.promote(reserved);
                     }
                     await(
                             5000,

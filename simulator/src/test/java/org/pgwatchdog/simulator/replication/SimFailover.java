@@ -2,11 +2,12 @@ package org.pgwatchdog.simulator.replication;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.Order;
+import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
 import org.pgwatchdog.replication.rules.Succession.Step;
@@ -19,34 +20,46 @@ final class SimFailover {
     private final Succession.Wish wish;
     private final boolean mayAttach;
     private final long start;
-    private final long limit;
-    private final Consumer<String> end;
+    private Report known = Report.unknown(-1);
+    private long until;
+    private Consumer<String> end = _ -> {};
     private SortedMap<Integer, Report> reports = new TreeMap<>();
 
-    /// @param end gets the obstacle; empty if there is a primary
-    SimFailover(
-            World world,
-            SimDaemon daemon,
-            Succession.Wish wish,
-            boolean mayAttach,
-            long limit,
-            Consumer<String> end) {
+    SimFailover(World world, SimDaemon daemon, Succession.Wish wish, boolean mayAttach) {
         this.world = world;
         this.daemon = daemon;
         this.wish = wish;
-        this.succession = new Succession(world.plan.names(), wish);
+        this.succession =
+                new Succession(
+                        world.plan.names(),
+                        wish,
+                        world.mutant == Mutant.IGNORES_THE_LOSS_LIMIT
+                                ? FailoverLimits.NONE
+                                : world.plan.limits());
         this.mayAttach = mayAttach;
+        if (!world.plan.fenced()) {
+            succession.unfenced();
+        }
         this.start = world.now();
-        this.limit = limit;
-        this.end = end;
     }
 
-    void run() {
+    /// Goes on for that many milliseconds at most.
+    ///
+    /// @param then gets the obstacle; empty if there is a primary
+    void run(long limit, Consumer<String> then) {
+        until = world.now() + limit;
+        end = then;
+        run();
+    }
+
+    private void run() {
         SimLeader.lookAtAll(
                 world,
                 daemon,
                 all -> {
                     reports = all;
+                    known = daemon.lastPrimary;
+                    succession.primaryWasLast(world.mutant.forLeader(known));
                     next();
                 });
     }
@@ -63,7 +76,7 @@ final class SimFailover {
                         daemon.host.view(),
                         reports.values().stream().map(world.mutant::forLeader).toList());
         world.log("leader " + daemon.host.id + ", for " + wish.lost() + ": " + step);
-        boolean givesUp = elapsed > limit || (step instanceof Step.Attach && !mayAttach);
+        boolean givesUp = world.now() > until || (step instanceof Step.Attach && !mayAttach);
         if (givesUp && !(step instanceof Step.Done)) {
             end.accept(step.toString());
         } else {
@@ -76,6 +89,7 @@ final class SimFailover {
             case Step.Done(int primary) -> {
                 reports.values().stream()
                         .filter(one -> one.is(Report.State.STANDBY) && one.receiver().isCutOff())
+                        .filter(one -> reports.get(primary).hasAllOf(one))
                         .forEach(one ->
                                 daemon.send(
                                         Order.of(Order.Kind.FOLLOW, one.backend(), primary),
@@ -104,7 +118,22 @@ final class SimFailover {
                 }
             }
             case Step.Promote(int backend) -> {
-                order(Order.of(Order.Kind.PROMOTE, backend), this::goOn);
+                world.checker.ordersPromotion(
+                        reports.get(backend),
+                        known.backend() == wish.lost()
+                                        && reports.get(wish.lost()) != null
+                                        && !reports.get(wish.lost()).answers()
+                                ? known
+                                : Report.unknown(-1));
+                long highest =
+                        daemon.timelines.entrySet().stream()
+                                .filter(entry -> entry.getKey() != backend)
+                                .mapToLong(Map.Entry::getValue)
+                                .max()
+                                .orElse(0);
+                daemon.timelines.merge(
+                        backend, Math.max(highest, reports.get(backend).timeline()) + 1, Math::max);
+                order(Order.of(Order.Kind.PROMOTE, backend, (int) highest), this::goOn);
                 world.faults.failoverUnderWay();
             }
             case Step.Attach(int backend) ->
@@ -140,19 +169,13 @@ final class SimFailover {
     }
 
     private void catchUp(int backend, int source) {
-        WalPosition goal = reports.get(source).position();
+        Report goal = reports.get(source);
         order(
                 Order.of(Order.Kind.CATCH_UP, backend, source),
                 heard ->
                         daemon.await(
                                 heard ? 10_000 : 0,
-                                () ->
-                                        world.databases
-                                                        .get(backend)
-                                                        .answer()
-                                                        .position()
-                                                        .compareTo(goal)
-                                                >= 0,
+                                () -> world.databases.get(backend).answer().hasAllOf(goal),
                                 done -> {
                                     if (!done) {
                                         succession.catchUpFailed();

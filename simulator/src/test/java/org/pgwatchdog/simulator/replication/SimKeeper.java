@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Rehearsal;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Slots;
@@ -42,7 +43,8 @@ final class SimKeeper {
         this.upkeep =
                 new Upkeep(
                         database.id,
-                        new Upkeep.Means(Plan.nameOf(database.id), true, world.plan.autoCopy()));
+                        new Upkeep.Means(Plan.nameOf(database.id), true, world.plan.autoCopy()),
+                        world.plan.limits());
         this.started = world.now();
         this.roundAt = started;
     }
@@ -88,7 +90,10 @@ final class SimKeeper {
                     if (report.answers()
                             || world.mutant != Mutant.BELIEVES_AN_OLD_REPORT_OF_THE_PRIMARY) {
                         source = report;
-                        history = world.databases.get(view.primary()).history();
+                        history =
+                                new WalHistory(
+                                        report.details().history(),
+                                        world.databases.get(view.primary()).history().oldest());
                     }
                     decide(view, examined);
                 });
@@ -157,6 +162,34 @@ final class SimKeeper {
                                 database.receiveFrom(source.backend(), true);
                                 end.accept(Trouble.NONE);
                             });
+            case RESTART ->
+                    unlessOutdated(
+                            end,
+                            () ->
+                                    daemon.demote(
+                                            database,
+                                            done -> end.accept(done ? Trouble.NONE : FAILED)));
+            case CHECKPOINT -> {
+                database.checkpointDue = false;
+                end.accept(Trouble.NONE);
+            }
+            case TERMINATE ->
+                    SimLeader.lookAtAll(
+                            world,
+                            daemon,
+                            reports -> {
+                                boolean ready =
+                                        Rehearsal.forecast(
+                                                        world.plan.names(),
+                                                        world.plan.limits(),
+                                                        daemon.host.view(),
+                                                        reports.values())
+                                                .isReady();
+                                if (ready) {
+                                    database.crash();
+                                }
+                                end.accept(ready ? Trouble.NONE : FAILED);
+                            });
             case REWIND -> admitted(end, () -> rewind(end));
             case COPY -> admitted(end, () -> copy(end));
             case ATTACH, DETACH -> {
@@ -223,6 +256,8 @@ final class SimKeeper {
             return;
         }
         database.stop();
+        database.markStandby();
+        database.awaitsRestart = true;
         database.phase = SimPostgres.Phase.REPAIRING;
         daemon.changing = true;
         Consumer<Trouble> finish =

@@ -1,6 +1,7 @@
 package org.pgwatchdog.simulator.replication;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -17,6 +18,7 @@ final class SimLeader {
     private int lost = -1;
     private List<State> states = List.of();
     private long statesSince;
+    private Optional<SimFailover> filling = Optional.empty();
 
     /// Why it has promoted no standby; empty if there is no such thing.
     String vacancy = "";
@@ -32,28 +34,28 @@ final class SimLeader {
         if (replacing) {
             daemon.after(100, () -> failOver(old, successor, then));
         } else {
-            replace(old, successor, false, 25_000, then);
+            replace(failover(old, successor, false), old, 25_000, then);
         }
     }
 
-    private void replace(int old, int successor, boolean mayAttach, long limit, Runnable then) {
-        replacing = true;
+    private SimFailover failover(int old, int successor, boolean mayAttach) {
         Succession.Wish wish =
                 new Succession.Wish(
                         old, successor, false, world.mutant.forLeader(daemon.lastPrimary));
-        new SimFailover(
-                        world,
-                        daemon,
-                        wish,
-                        mayAttach,
-                        limit,
-                        obstacle -> {
-                            replacing = false;
-                            lost = obstacle.isEmpty() ? -1 : old;
-                            vacancy = obstacle;
-                            then.run();
-                        })
-                .run();
+        return new SimFailover(world, daemon, wish, mayAttach);
+    }
+
+    private void replace(SimFailover failover, int old, long limit, Runnable then) {
+        replacing = true;
+        failover.run(
+                limit,
+                obstacle -> {
+                    replacing = false;
+                    lost = obstacle.isEmpty() ? -1 : old;
+                    vacancy = obstacle;
+                    filling = filling.filter(_ -> !obstacle.isEmpty());
+                    then.run();
+                });
     }
 
     private void watch() {
@@ -61,6 +63,7 @@ final class SimLeader {
         askIfVacant(vacant -> {
             if (!vacant) {
                 states = List.of();
+                filling = Optional.empty();
                 again.run();
                 return;
             }
@@ -74,7 +77,14 @@ final class SimLeader {
                             statesSince = world.now();
                         }
                         if (!replacing && (lost >= 0 || world.now() - statesSince >= 6000)) {
-                            replace(lost, daemon.host.view().primary(), true, 2000, again);
+                            filling =
+                                    filling.or(() ->
+                                            Optional.of(
+                                                    failover(
+                                                            lost,
+                                                            daemon.host.view().primary(),
+                                                            true)));
+                            replace(filling.orElseThrow(), lost, 2000, again);
                         } else {
                             again.run();
                         }
@@ -87,6 +97,9 @@ final class SimLeader {
         if (!world.cluster.leads(daemon)) {
             lost = -1;
             vacancy = "";
+            if (view.primary() >= 0 && world.plan.maxLoss() >= 0) {
+                daemon.look(view.primary(), _ -> {});
+            }
             then.accept(false);
         } else if (replacing || view.primary() < 0) {
             then.accept(!replacing);

@@ -3,10 +3,14 @@ package org.pgwatchdog.simulator.replication;
 import static org.pgwatchdog.simulator.replication.Branch.RECORD_BYTES;
 
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.rules.Details;
+import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Report.Activity;
 import org.pgwatchdog.replication.rules.Report.Receiver;
@@ -47,7 +51,32 @@ final class SimPostgres {
     boolean damaged;
     boolean diskFull;
     boolean refusesRewind;
+
+    /// A former primary that starts without `primary_conninfo` and `restore_command`.
+    boolean isolated;
+
+    /// Whether pgwatchdog has stopped it, in order to start it again.
+    boolean awaitsRestart;
+
+    /// Until then a query blocks its replay.
+    long blockedUntil;
+
+    /// Until then its configuration has a misspelled parameter: reloads are ignored, and a start fails.
+    long misconfiguredUntil;
+
+    /// Until then writes to its WAL do not complete.
+    long stalledUntil;
+
+    /// Whether replay has paused because the primary has a higher `max_connections`.
+    boolean needsRestart;
+
+    /// Whether it crashed with so many open subtransactions that, as a standby, it accepts no connections before it has
+    /// received new WAL.
+    boolean overflowed;
+
+    boolean checkpointDue;
     int source = Receiver.NOBODY;
+    private boolean wroteItsWal;
     private boolean usesSlot;
     private boolean streaming;
     private long checkpoint = end;
@@ -77,7 +106,15 @@ final class SimPostgres {
     }
 
     boolean answers() {
-        return phase == Phase.RUNNING && world.now() >= answersFrom;
+        return phase == Phase.RUNNING && world.now() >= answersFrom && !(standby && overflowed);
+    }
+
+    boolean isBlocked() {
+        return standby && world.now() < blockedUntil && replayed < end;
+    }
+
+    boolean isMisconfigured() {
+        return world.now() < misconfiguredUntil;
     }
 
     boolean isPrimary() {
@@ -104,17 +141,23 @@ final class SimPostgres {
             return;
         }
         if (standby) {
-            replayed = Math.min(end, replayed + world.chance.below(12));
+            if (!isBlocked() && !needsRestart) {
+                replayed = Math.min(end, replayed + world.chance.below(12));
+            }
             knowsItsEnd |= replayed == end;
             receive();
             if (world.now() >= promotedAt && replayed == end) {
                 beginTimeline();
             }
-        } else if (hasClients && answers() && (!world.plan.fenced() || host.view().inTouch())) {
+        } else if (hasClients
+                && world.now() >= stalledUntil
+                && answers()
+                && (!world.plan.fenced() || host.view().inTouch())) {
             commit();
         }
         if (world.chance.below(50) == 0) {
             checkpoint = replayed;
+            checkpointDue = false;
             long needed = slots.values().stream().reduce(checkpoint - KEPT, Math::min);
             oldest = Math.max(oldest, needed);
         }
@@ -147,7 +190,9 @@ final class SimPostgres {
 
     /// A receiver starts only when all that is there has been replayed.
     private void receive() {
-        if (source < 0 || (!streaming && (replayed < end || world.now() < connectsFrom))) {
+        if (source < 0
+                || isolated
+                || (!streaming && (replayed < end || world.now() < connectsFrom))) {
             return;
         }
         SimPostgres from = world.databases.get(source);
@@ -166,12 +211,24 @@ final class SimPostgres {
         }
         end = Math.min(from.end, end + world.chance.below(host.isSlow() ? 2 : 10));
         branch = from.branch.at(end);
+        overflowed = false;
+        wroteItsWal = false;
         if (usesSlot) {
             from.slots.put(id, end);
         }
     }
 
+    /// Changes `primary_conninfo` and reloads.
     void receiveFrom(int other, boolean withSlot) {
+        if (isolated && other >= 0) {
+            world.checker.released(this, world.databases.get(other));
+            isolated = false;
+            wroteItsWal = false;
+        }
+        if (isMisconfigured() && phase == Phase.RUNNING) {
+            streaming = false;
+            return;
+        }
         if (source != other || usesSlot != withSlot) {
             streaming = false;
         }
@@ -185,18 +242,17 @@ final class SimPostgres {
     }
 
     /// `pg_promote`, without waiting.
-    void promote() {
+    ///
+    /// @param reserved the highest timeline number that it is told not to use
+    void promote(int reserved) {
+        isolated = false;
+        wroteItsWal = false;
+        newestKnown = Math.max(newestKnown, world.plan.archive() ? 0 : reserved);
         promotedAt = world.now() + world.chance.between(50, 900);
     }
 
     private void beginTimeline() {
-        newestKnown++;
-        branch = new Branch(newestKnown, branch, end);
-        end++;
-        replayed = end;
-        standby = false;
-        streaming = false;
-        promotedAt = Long.MAX_VALUE;
+        branchOff();
         world.log(
                 "backend "
                         + id
@@ -206,6 +262,33 @@ final class SimPostgres {
                         + branch.fork);
         world.checker.promoted(this);
         world.faults.promoted(this);
+    }
+
+    private void branchOff() {
+        newestKnown =
+                Math.max(
+                                newestKnown,
+                                world.archived.stream().mapToInt(one -> one.number).max().orElse(0))
+                        + 1;
+        branch = new Branch(newestKnown, branch, end);
+        if (world.plan.archive()) {
+            world.archived.add(branch);
+        }
+        end++;
+        replayed = end;
+        standby = false;
+        streaming = false;
+        overflowed = false;
+        checkpointDue = true;
+        promotedAt = Long.MAX_VALUE;
+    }
+
+    /// An operator promotes it by mistake, notices, and restarts it as a standby. `primary_conninfo` stays as it was.
+    void strayOff() {
+        branchOff();
+        branch.stray = true;
+        world.checker.strayed(branch);
+        standby = true;
     }
 
     void crash() {
@@ -236,14 +319,19 @@ final class SimPostgres {
         phase = next;
         streaming = false;
         promotedAt = Long.MAX_VALUE;
+        blockedUntil = 0;
+        needsRestart = false;
     }
 
     /// Starts it unless it cannot, and says whether it runs.
     boolean start(boolean asStandby) {
         if ((phase == Phase.STOPPED || phase == Phase.CRASHED) && !damaged) {
-            standby |= asStandby;
+            if (asStandby) {
+                markStandby();
+            }
             hasClients &= !standby;
-            if (!diskFull) {
+            if (!diskFull && !isMisconfigured() && !refusesArchivedTimeline()) {
+                awaitsRestart = false;
                 phase = Phase.RUNNING;
                 replayed = standby ? Math.max(checkpoint, end - 100) : end;
                 knowsItsEnd = !standby;
@@ -252,6 +340,28 @@ final class SimPostgres {
             }
         }
         return phase == Phase.RUNNING;
+    }
+
+    void markStandby() {
+        isolated |= !standby && world.mutant != Mutant.STARTS_A_FORMER_PRIMARY_WITH_THE_ARCHIVE;
+        wroteItsWal |= !standby;
+        standby = true;
+    }
+
+    /// A standby heads for the latest timeline in the archive. It refuses to start if it has replayed WAL beyond that timeline's
+    /// switch point, but the control file of a former primary does not show how far its data pages have come.
+    private boolean refusesArchivedTimeline() {
+        if (!standby || isolated || world.archived.isEmpty()) {
+            return false;
+        }
+        Branch latest = world.archived.getLast();
+        boolean diverged = !latest.stray && !latest.at(end).equals(branch.at(end));
+        if (diverged && wroteItsWal && checkpoint <= latest.fork) {
+            world.checker.replaysUncompared(this);
+        }
+        return diverged
+                && latest.isOrFollows(world.checker.current())
+                && !latest.at(replayed).equals(branch.at(replayed));
     }
 
     /// What a rewind or a copy leaves: the log of that primary, and no slots.
@@ -263,6 +373,10 @@ final class SimPostgres {
         newestKnown = branch.number;
         slots.clear();
         damaged = false;
+        isolated = false;
+        wroteItsWal = false;
+        overflowed = false;
+        replayed = checkpoint;
         standby = true;
         phase = Phase.CRASHED;
         receiveFrom(primary.id, true);
@@ -281,7 +395,11 @@ final class SimPostgres {
                 streaming ? Activity.STREAMING : knowsItsEnd ? Activity.ABSENT : Activity.BUSY;
         Receiver receiver =
                 standby
-                        ? new Receiver(source, activity, usesSlot ? Slots.of(id) : "", usesSlot)
+                        ? new Receiver(
+                                isolated ? Receiver.NOBODY : source,
+                                activity,
+                                usesSlot ? Slots.of(id) : "",
+                                usesSlot)
                         : Receiver.NONE;
         long position = knowsItsEnd ? end : replayed;
         List<Report.Slot> kept =
@@ -300,7 +418,29 @@ final class SimPostgres {
                 new WalPosition(branch.number, position * RECORD_BYTES),
                 new Report.Server(
                         17, replayed * RECORD_BYTES, receiver, world.synchronousNames, kept),
-                Trouble.NONE);
+                Trouble.NONE,
+                details());
+    }
+
+    private Details details() {
+        Map<Flag, Boolean> flags = new EnumMap<>(Flag.class);
+        flags.put(Flag.REPLAY_BLOCKED, isBlocked());
+        flags.put(Flag.REPLAY_PAUSED, needsRestart);
+        flags.put(Flag.NEEDS_RESTART, needsRestart);
+        flags.put(Flag.RELOAD_FAILS, isMisconfigured());
+        flags.put(Flag.WRITING_WAL, !standby && world.now() < stalledUntil);
+        flags.put(Flag.CHECKPOINT_DUE, !standby && checkpointDue);
+        flags.values().removeIf(set -> !set);
+        return new Details(
+                        branch.ends(),
+                        isolated ? Receiver.NOBODY : source,
+                        List.copyOf(flags.keySet()),
+                        Map.of(),
+                        List.of())
+                .with(
+                        isMisconfigured()
+                                ? new Trouble(Trouble.Code.CONFIGURATION_ERROR, "a typo", "")
+                                : Trouble.NONE);
     }
 
     /// What the daemon of its host finds out, which also reads its files.
@@ -308,23 +448,26 @@ final class SimPostgres {
         if (phase == Phase.REPAIRING || damaged) {
             return Report.of(id, phase == Phase.REPAIRING ? State.REPAIRING : State.DAMAGED);
         }
-        if (answers()) {
-            return answer();
+        if (answers() && (!isolated || knowsItsEnd)) {
+            return isolated ? answer().with(details().with(Flag.ISOLATED)) : answer();
         }
         State state =
                 switch (phase) {
                     case RUNNING, REPAIRING -> standby ? State.STARTING : State.UNKNOWN;
-                    case STOPPED -> State.STOPPED;
+                    case STOPPED -> awaitsRestart ? State.CRASHED_STANDBY : State.STOPPED;
                     case CRASHED -> standby ? State.CRASHED_STANDBY : State.CRASHED_PRIMARY;
                 };
+        Details stored = Details.NONE.withHistory(branch.ends());
+        boolean ofPrimary = isolated || (!standby && phase != Phase.RUNNING);
         return new Report(
                 id,
                 state,
                 SYSTEM_ID,
-                new WalPosition(newestKnown, (checkpoint - 1) * RECORD_BYTES + 1),
+                new WalPosition(branch.number, end * RECORD_BYTES),
                 Report.Server.UNKNOWN,
                 diskFull
                         ? new Trouble(Trouble.Code.DISK_FULL, "the disk is full", "")
-                        : Trouble.NONE);
+                        : Trouble.NONE,
+                ofPrimary ? stored.with(Flag.ISOLATED) : stored);
     }
 }

@@ -27,6 +27,10 @@ final class World {
     final Slots slots;
     final List<SimHost> hosts = new ArrayList<>();
     final List<SimPostgres> databases = new ArrayList<>();
+
+    /// The timelines whose history files are in the WAL archive, in the order of their numbers.
+    final List<Branch> archived = new ArrayList<>();
+
     final SimWatchdogs cluster;
     final Faults faults;
     final Checker checker;
