@@ -165,6 +165,7 @@ record BridgeSection(ConfigValues configValues) {
         judgeRecovery(bridge.commands());
         judgePrimary(bridge);
         ReplicationSettings.judge(configValues, bridge);
+        FailoverLimitSettings.judge(configValues);
         if (bridge.mode() == Mode.OFF) {
             return;
         }

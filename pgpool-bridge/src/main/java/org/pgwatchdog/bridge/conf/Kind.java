@@ -56,16 +56,20 @@ sealed interface Kind {
     }
 
     /// An amount of memory or data; its canonical text is in bytes.
-    record Bytes() implements Kind {
+    ///
+    /// @param orUnlimited whether -1 is valid, with the meaning "no limit"
+    record Bytes(boolean orUnlimited) implements Kind {
         @Override
         public String valid() {
-            return "a whole number of bytes, or with kB, MB, GB or TB";
+            return "a whole number of bytes, or with kB, MB, GB or TB"
+                    + (orUnlimited ? "; or -1 for no limit" : "");
         }
 
         @Override
         public Optional<String> canonical(String text) {
             return ValueText.bytes(text)
-                    .filter(number -> number.signum() >= 0 && number.bitLength() < 64)
+                    .filter(number -> number.bitLength() < 64)
+                    .filter(number -> number.longValueExact() >= (orUnlimited ? -1 : 0))
                     .map(Object::toString);
         }
     }

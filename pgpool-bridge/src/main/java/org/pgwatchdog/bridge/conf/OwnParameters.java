@@ -19,7 +19,8 @@ final class OwnParameters {
                             VipSection.OWN,
                             AwsSection.OWN,
                             BridgeSection.OWN,
-                            ReplicationSettings.OWN)
+                            ReplicationSettings.OWN,
+                            FailoverLimitSettings.OWN)
                     .flatMap(List::stream)
                     .toList();
 

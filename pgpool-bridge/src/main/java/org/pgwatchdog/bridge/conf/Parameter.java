@@ -56,7 +56,12 @@ record Parameter(
 
     /// An amount of data.
     static Parameter bytes(String name, long value) {
-        return of(name, new Kind.Bytes(), Long.toString(value));
+        return of(name, new Kind.Bytes(false), Long.toString(value));
+    }
+
+    /// A limit on an amount of data. The default is -1, which means no limit.
+    static Parameter byteLimit(String name) {
+        return of(name, new Kind.Bytes(true), "-1");
     }
 
     /// A TCP or UDP port in the native range.

@@ -61,6 +61,11 @@ public record WatchdogSettings(
         return ReplicationSettings.of(values());
     }
 
+    /// The limits for the automatic failovers of `manage_replication`.
+    public FailoverLimitSettings failoverLimits() {
+        return FailoverLimitSettings.of(values());
+    }
+
     /// The checked values, for a record that reads its own parameters.
     ConfigValues values() {
         return new ConfigValues(effective);

@@ -146,6 +146,9 @@ class ParametersTest {
                     health_check_period1    | 0    | 0.2   | -1   | x
                     auto_failback_interval  | 0    | 1min  | -1   | x
                     sr_check_period         | 0    | 10    | -1   | x
+                    replication_slot_limit  | 0    | 2GB   | -1   | 1PB
+                    replication_max_loss    | -1   | 1MB   | -2   | -1kB
+                    replication_stall_timeout | 0  | 1min  | -1   | x
                     backend_weight0         | 0    | 0.5   | -1   | 1e9
                     process_management_strategy | lazy | Aggressive | hard | 1
                     watchdog_protocol       | 3    | 4     | 5    | v4

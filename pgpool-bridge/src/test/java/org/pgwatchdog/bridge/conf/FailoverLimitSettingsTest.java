@@ -1,0 +1,74 @@
+package org.pgwatchdog.bridge.conf;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FailoverLimitSettingsTest {
+    private static final String ON =
+            """
+            manage_replication = on
+            wd_authkey = 'key'
+            backend_hostname0 = 'server1'
+            backend_port0 = 5432
+            """;
+
+    @TempDir Path directory;
+
+    @Test
+    void thereAreNoLimitsByDefault() throws IOException {
+        assertThat(ConfFiles.loaded(directory, ON).failoverLimits())
+                .isEqualTo(new FailoverLimitSettings(-1, Duration.ZERO));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1MB, 1048576, 30, 30", "0, 0, 10, 10", "-1, -1, 2min, 120", "512, 512, 0, 0"})
+    void valuesAreReadWithTheirUnits(String loss, long bytes, String timeout, long seconds)
+            throws IOException {
+        String lines =
+                "replication_max_loss = "
+                        + loss
+                        + "\nreplication_stall_timeout = "
+                        + timeout
+                        + "\n";
+
+        assertThat(ConfFiles.loaded(directory, ON + lines).failoverLimits())
+                .isEqualTo(new FailoverLimitSettings(bytes, Duration.ofSeconds(seconds)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "9", "500ms", "9999ms"})
+    void aShortStallTimeoutIsRefused(String timeout) throws IOException {
+        assertThat(
+                        ConfFiles.problems(
+                                directory, ON + "replication_stall_timeout = " + timeout + "\n"))
+                .singleElement()
+                .asString()
+                .contains("replication_stall_timeout", "at least 10 seconds, or 0");
+    }
+
+    @Test
+    void limitsWithoutManagedReplicationCauseWarnings() throws IOException {
+        String limits = "replication_max_loss = 0\nreplication_stall_timeout = 30\n";
+
+        assertThat(ignored(limits)).hasSize(2);
+        assertThat(ignored(ON + limits)).isEmpty();
+        assertThat(ignored("replication_max_loss = -1\nreplication_stall_timeout = 0\n")).isEmpty();
+    }
+
+    private List<String> ignored(String lines) throws IOException {
+        var loaded =
+                (SettingsResult.Loaded) ConfFiles.load(directory, ConfFiles.THREE_NODES + lines);
+        return ConfFiles.shown(directory, loaded.warnings()).stream()
+                .filter(warning -> warning.contains("because manage_replication is off"))
+                .toList();
+    }
+}
