@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.pgwatchdog.bridge.conf.FailoverLimitSettings;
 import org.pgwatchdog.core.model.BackendStatuses;
 
 /// The lines of the configuration that `manage_replication` needs. For a new cluster they include the backends: one on the
@@ -41,6 +42,9 @@ final class ReplicationLines {
                     "manage_replication",
                     "on",
                     "pgwatchdog promotes a standby, has the others follow, and brings the old primary back");
+            if (!conf.managesReplication()) {
+                failoverLimits(own);
+            }
         } else if (!conf.managesReplication()) {
             return;
         }
@@ -48,6 +52,22 @@ final class ReplicationLines {
             newCluster(own, nodes);
         } else {
             dataDirectories(own);
+        }
+    }
+
+    /// Written only when `manage_replication` is turned on, so that a cluster that already has it keeps its behavior.
+    private void failoverLimits(OwnFile own) {
+        if (conf.value(FailoverLimitSettings.MAX_LOSS).isEmpty()) {
+            own.add(
+                    FailoverLimitSettings.MAX_LOSS,
+                    "1MB",
+                    "an automatic failover may lose at most this much WAL");
+        }
+        if (conf.value(FailoverLimitSettings.STALL_TIMEOUT).isEmpty()) {
+            own.add(
+                    FailoverLimitSettings.STALL_TIMEOUT,
+                    "30",
+                    "a primary that cannot write WAL for this many seconds is replaced");
         }
     }
 

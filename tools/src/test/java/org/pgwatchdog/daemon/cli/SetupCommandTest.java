@@ -478,6 +478,26 @@ class SetupCommandTest {
                 .hasSize(written ? 2 : 0);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "'', '', 1048576, 30",
+        "'', manage_replication = off, 1048576, 30",
+        "'', manage_replication = on, -1, 0",
+        "manage_replication = on, '', -1, 0",
+        "replication_max_loss = -1, '', -1, 30",
+        "'', replication_stall_timeout = 0, 1048576, 0"
+    })
+    void failoverLimitsAreAddedOnlyWhenManagedReplicationIsTurnedOn(
+            String poolLine, String ownLine, long maxLoss, long stallSeconds) throws IOException {
+        Files.writeString(pool, WATCHDOG + BACKEND + poolLine + "\n");
+        write("etc/pgwatchdog/pgwatchdog.conf", ownLine + "\n");
+
+        assertThat(execute("--edit-pgpool", "--manage-replication")).as("%s", err).isZero();
+
+        assertThat(settings().failoverLimits().maxLossBytes()).isEqualTo(maxLoss);
+        assertThat(settings().failoverLimits().stallTimeout()).hasSeconds(stallSeconds);
+    }
+
     @Test
     void passwordFileOfAnImageIsWrittenBelowItsRoot(@TempDir Path outside) throws IOException {
         Path passwords = outside.resolve("pool_passwd");
