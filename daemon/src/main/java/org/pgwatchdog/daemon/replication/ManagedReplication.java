@@ -14,11 +14,14 @@ import org.pgwatchdog.bridge.pool.HookAccess;
 import org.pgwatchdog.bridge.pool.PoolBridge;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.peer.PeerOrders;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Replication;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.rules.Forecast;
+import org.pgwatchdog.replication.rules.Report;
 
 /// Replication on a running node with `manage_replication = on`. Thread-safe.
 public final class ManagedReplication implements AutoCloseable {
@@ -28,6 +31,8 @@ public final class ManagedReplication implements AutoCloseable {
     private final PoolBridge bridge;
     private final NodeCluster cluster;
     private final Replication replication;
+    private final BackendNodes backendNodes;
+    private final ClusterObstacles obstacles;
 
     /// What it needs of its node.
     ///
@@ -48,9 +53,12 @@ public final class ManagedReplication implements AutoCloseable {
         this.node = node;
         this.bridge = bridge;
         this.cluster = new NodeCluster(settings, node, bridge, clients);
+        this.backendNodes = new BackendNodes(settings);
+        this.obstacles = ClusterObstacles.of(settings);
         this.replication =
                 new Replication(
                         ReplicationWiring.planOf(settings, keyFile),
+                        ReplicationWiring.limitsOf(settings),
                         ReplicationWiring.serversOf(settings),
                         cluster);
     }
@@ -58,6 +66,7 @@ public final class ManagedReplication implements AutoCloseable {
     /// Returns at once.
     public void start() {
         node.peers().get().answerBy(this::reply);
+        backendNodes.refresh();
         replication.start();
     }
 
@@ -112,7 +121,21 @@ public final class ManagedReplication implements AutoCloseable {
 
     /// The databases for a status. Blocks for half a second at most.
     public ReplicationStatus status() {
-        return new ReplicationStatus(replication.reports(), replication.vacancy());
+        List<Report> reports = replication.reports();
+        return new ReplicationStatus(
+                reports, replication.vacancy(), Optional.of(forecast(reports)));
+    }
+
+    private Forecast forecast(List<Report> reports) {
+        Forecast forecast = replication.forecast(reports);
+        int primary = forecast.primary();
+        if (primary < 0) {
+            return forecast;
+        }
+        return CoreAnswers.await(node.snapshot().get())
+                .flatMap(now -> obstacles.find(now, primary, backendNodes.beside(primary)))
+                .map(forecast::blockedBy)
+                .orElse(forecast);
     }
 
     @Override

@@ -7,26 +7,39 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.status.HistoryEntry;
+import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
+import org.pgwatchdog.replication.rules.Trouble;
 
 /// The databases as a status shows them.
 ///
 /// @param reports one for each backend in use; none without `manage_replication`
 /// @param vacancy why the cluster has no primary, if this node leads and knows it
-public record ReplicationStatus(List<Report> reports, Optional<String> vacancy) {
+/// @param forecast what a failover would do now; empty without `manage_replication`
+public record ReplicationStatus(
+        List<Report> reports, Optional<String> vacancy, Optional<Forecast> forecast) {
     public static final ReplicationStatus NONE = new ReplicationStatus(List.of(), Optional.empty());
 
     public ReplicationStatus {
         reports = List.copyOf(reports);
     }
 
+    /// A status without a forecast.
+    public ReplicationStatus(List<Report> reports, Optional<String> vacancy) {
+        this(reports, vacancy, Optional.empty());
+    }
+
     public Optional<Report> of(int backend) {
         return reports.stream().filter(one -> one.backend() == backend).findFirst();
     }
 
+    /// The report of the cluster's primary. The timeline number decides only while the cluster knows no primary, because a
+    /// standby that was promoted by mistake has a higher number than the real primary.
     private Optional<Report> primary() {
+        int known = forecast.map(Forecast::primary).orElse(-1);
         return reports.stream()
+                .filter(one -> known < 0 || one.backend() == known)
                 .filter(one -> one.is(Report.State.PRIMARY))
                 .max(Comparator.comparingLong(Report::timeline));
     }
@@ -62,17 +75,42 @@ public record ReplicationStatus(List<Report> reports, Optional<String> vacancy) 
                 .put("streaming", report.receiver().streams())
                 .put("slot", slot.map(Report.Slot::name))
                 .put("slotBytes", slot.map(Report.Slot::keptBytes))
-                .put("trouble", report.trouble().isNone() ? null : troubleJson(report));
+                .put(
+                        "trouble",
+                        report.trouble().isNone()
+                                ? null
+                                : withTrouble(new JsonOut(), report.trouble()));
     }
 
-    private static JsonOut troubleJson(Report report) {
+    /// The member `failover` of the status document; empty without `manage_replication`.
+    public Optional<JsonOut> failoverJson() {
+        return forecast.map(ReplicationStatus::forecastJson);
+    }
+
+    private static JsonOut forecastJson(Forecast forecast) {
         return new JsonOut()
-                .put("code", word(report.trouble().code()))
-                .put("cause", HistoryEntry.plain(report.trouble().cause()))
-                .put("remedy", HistoryEntry.plain(report.trouble().remedy()));
+                .put("ready", forecast.isReady())
+                .put("successor", forecast.successor() >= 0 ? forecast.successor() : null)
+                .put("lossBytes", forecast.lossBytes())
+                .put("synchronous", forecast.synchronous())
+                .putOrNull("obstacle", HistoryEntry.plain(forecast.obstacle()))
+                .put(
+                        "warnings",
+                        forecast.warnings().stream().map(ReplicationStatus::warningJson).toList());
     }
 
-    private static String word(Enum<?> value) {
+    private static JsonOut warningJson(Forecast.Warning warning) {
+        return withTrouble(new JsonOut().put("backend", warning.backend()), warning.trouble());
+    }
+
+    private static JsonOut withTrouble(JsonOut json, Trouble trouble) {
+        return json.put("code", word(trouble.code()))
+                .put("cause", HistoryEntry.plain(trouble.cause()))
+                .put("remedy", HistoryEntry.plain(trouble.remedy()));
+    }
+
+    /// A state or a code as the status and the metrics spell it, such as `replay-paused`.
+    public static String word(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

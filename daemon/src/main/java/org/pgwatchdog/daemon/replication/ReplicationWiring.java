@@ -5,12 +5,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
+import org.pgwatchdog.bridge.conf.FailoverLimitSettings;
 import org.pgwatchdog.bridge.conf.ReplicationSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.placement.LocalServers;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.PrimaryFence;
 import org.pgwatchdog.replication.ReplicationPlan;
+import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.session.PoolPassword;
 
 /// Makes what the module `replication` needs from the settings.
@@ -41,6 +43,12 @@ public final class ReplicationWiring {
                 replication.options(),
                 replication.slotLimit(),
                 replication.autoCopy());
+    }
+
+    /// The operator's limits for automatic failovers.
+    static FailoverLimits limitsOf(WatchdogSettings settings) {
+        FailoverLimitSettings limits = settings.failoverLimits();
+        return new FailoverLimits(limits.maxLossBytes(), limits.stallTimeout());
     }
 
     /// The databases of this host, by their numbers. Looks names up, so it blocks.

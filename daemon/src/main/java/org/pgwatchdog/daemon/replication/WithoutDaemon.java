@@ -37,7 +37,12 @@ public final class WithoutDaemon implements Cluster, AutoCloseable {
                         .map(ReplicationPlan.Member::backend)
                         .collect(Collectors.toSet());
         this.lines = lines;
-        this.replication = new Replication(plan, ReplicationWiring.serversOf(settings), this);
+        this.replication =
+                new Replication(
+                        plan,
+                        ReplicationWiring.limitsOf(settings),
+                        ReplicationWiring.serversOf(settings),
+                        this);
     }
 
     /// Blocks. One thread.

@@ -10,6 +10,8 @@ import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.core.model.PoolConfig;
 import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.core.model.WitnessStanding;
+import org.pgwatchdog.daemon.replication.ReplicationStatus;
+import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.vip.CallFigure;
 
@@ -57,6 +59,10 @@ public final class MetricsText {
         metrics.reach(status.vip().reach());
         metrics.nodeReports(status);
         metrics.backends(status);
+        status.backends()
+                .replication()
+                .forecast()
+                .ifPresent(forecast -> metrics.failover(forecast, status.backends().configured()));
         status.lastTakeover().ifPresent(metrics::takeover);
         metrics.counters(figures, takeovers);
         metrics.monitors(status.vip().monitors());
@@ -201,6 +207,28 @@ public final class MetricsText {
                 sample(labelsOf(report.backend(), all), bit(!report.trouble().isNone()));
             }
         }
+    }
+
+    private void failover(Forecast forecast, List<PoolConfig.Backend> backends) {
+        gauge(
+                "failover_ready",
+                "1 if a failover would succeed if the primary's host were lost now.",
+                bit(forecast.isReady()));
+        gauge(
+                "failover_loss_bytes",
+                "How much of the primary's WAL the best standby has not received.",
+                (double) forecast.lossBytes());
+        gauges(
+                "failover_warning",
+                "1 for each kind of problem of a server that would delay a failover or surface after it.");
+        // Prometheus rejects a second sample with the same labels.
+        forecast.warnings().stream()
+                .map(warning ->
+                        labelsOf(warning.backend(), backends)
+                                + ","
+                                + label("code", ReplicationStatus.word(warning.trouble().code())))
+                .distinct()
+                .forEach(labels -> sample(labels, 1));
     }
 
     private void peers(ClusterSnapshot cluster) {

@@ -23,6 +23,7 @@ public final class StableStatus {
                     "leaseRemainingMs",
                     "phi",
                     "lagBytes",
+                    "lossBytes",
                     "slotBytes");
 
     private static final String HEARD = "heardMs";

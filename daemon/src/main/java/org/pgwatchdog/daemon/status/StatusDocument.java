@@ -103,6 +103,7 @@ public record StatusDocument(
                                 .mapToObj(this::backendJson)
                                 .toList())
                 .put("noPrimary", backends.replication().vacancy().map(HistoryEntry::plain))
+                .put("failover", backends.replication().failoverJson())
                 .put("lastTakeover", lastTakeover.map(StatusDocument::takeoverJson))
                 .put("problems", problems)
                 .toString();

@@ -50,6 +50,11 @@ function problems(s) {
     if (b.replication?.trouble) add("warn", [`PostgreSQL ${b.id}: `, word(b.replication.trouble.cause)], b.replication.trouble.remedy);
   }
   if (s.noPrimary) add("bad", ["There is no primary: ", word(s.noPrimary)]);
+  if (s.failover && !s.failover.ready) add("bad", ["A failover is not possible: ", word(s.failover.obstacle)]);
+  for (const w of s.failover?.warnings ?? []) {
+    const listed = s.backends.find(b => b.id === w.backend)?.replication?.trouble;
+    if (listed?.code !== w.code || listed.cause !== w.cause) add("warn", [`PostgreSQL ${w.backend}: `, word(w.cause)], w.remedy);
+  }
   if (s.paused) add("warn", ["Paused: no elections, and the address does not move"], "pgwatchdog resume");
   return found;
 }
@@ -145,12 +150,15 @@ function nodeCard(s, node) {
   return card;
 }
 
+/** The troubles that replace "writes" or "follows" in the description of a server. */
+const HALTED = new Map([["primary commits-wait", "commits wait"], ["primary wal-stalled", "WAL stalled"], ["standby replay-paused", "replay paused"]]);
+
 /** What a database says of itself, with manage_replication. */
 function replicationLines(r) {
   if (!r) return [];
   const doing = r.state === "primary" ? "writes" : r.state === "unknown" ? "no answer" : r.state !== "standby" ? r.state.replace("-", " ")
     : !r.streaming ? "receives nothing" : r.follows === null ? "streams from elsewhere" : `follows PostgreSQL ${r.follows}`;
-  const lines = [el("p", "quiet", [doing, r.timeline && `timeline ${r.timeline}`, r.slot && `slot ${r.slot}`].filter(Boolean).join(", "))];
+  const lines = [el("p", "quiet", [HALTED.get(`${r.state} ${r.trouble?.code}`) ?? doing, r.timeline && `timeline ${r.timeline}`, r.slot && `slot ${r.slot}`].filter(Boolean).join(", "))];
   if (r.trouble) lines.push(el("p", "bad", r.trouble.cause), el("p", "", r.trouble.remedy));
   return lines;
 }
@@ -164,6 +172,17 @@ function backendCard(b) {
     el("p", bad ? "bad" : known ? "" : "quiet", known ? b.status === "waiting" ? "up, no client yet" : b.status : "state not known here",
       b.lagBytes ? `, ${bytes(b.lagBytes)} behind` : b.lagBytes === 0 && b.role === "standby" ? ", up to date" : ""),
     ...replicationLines(b.replication));
+}
+
+/** Shows what a failover would do now. There is a forecast only with manage_replication. */
+function showFailover(forecast) {
+  const line = $("failover");
+  line.hidden = !forecast;
+  if (!forecast) return;
+  const loss = forecast.synchronous ? "no acknowledged commit" : `up to ${bytes(forecast.lossBytes)} of WAL`;
+  line.replaceChildren(forecast.ready
+    ? el("span", "", `Failover: ready. PostgreSQL ${forecast.successor} would be promoted; ${loss} would be lost.`)
+    : el("span", "bad", "Failover: NOT POSSIBLE: ", word(forecast.obstacle), "."));
 }
 
 /** Draws who is served by whom, and whom this node hears. */
@@ -350,6 +369,7 @@ function show(s) {
   $("nodes").replaceChildren(...s.nodes.map(node => nodeCard(s, node)));
   $("backends").replaceChildren(...s.backends.map(backendCard));
   $("backends").hidden = !s.backends.length;
+  showFailover(s.failover);
   drawWays();
   followTakeovers(s.lastTakeover);
   // Not while somebody reads in it.

@@ -28,7 +28,9 @@ import org.pgwatchdog.core.model.WitnessStanding;
 import org.pgwatchdog.daemon.Samples;
 import org.pgwatchdog.daemon.replication.ReplicationStatus;
 import org.pgwatchdog.lifecheck.detect.Suspicion;
+import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.vip.CallFigure;
 import org.pgwatchdog.vip.Region;
 
@@ -319,7 +321,47 @@ class StatusDocumentTest {
                 REACH,
                 true,
                 new ReplicationStatus(
-                        List.of(Report.of(0, Report.State.UNKNOWN)), Optional.empty()));
+                        List.of(Report.of(0, Report.State.UNKNOWN)),
+                        Optional.empty(),
+                        Optional.of(
+                                new Forecast(
+                                        0,
+                                        1,
+                                        4096,
+                                        false,
+                                        "",
+                                        List.of(pendingRestart("a"), pendingRestart("b"))))));
+    }
+
+    private static Forecast.Warning pendingRestart(String cause) {
+        return new Forecast.Warning(
+                1, new Trouble(Trouble.Code.PENDING_RESTART, cause, "restart it"));
+    }
+
+    @Test
+    void theForecastIsInTheStatusAndInTheMetrics() {
+        StatusDocument document = withWitnessAndReplication();
+
+        assertThat(json(document).getAsJsonObject("failover").get("successor")).hasToString("1");
+        assertThat(StableStatus.of(document.toJson()))
+                .contains("successor")
+                .doesNotContain("lossBytes");
+        assertThat(metrics(MetricsFormat.OPEN_METRICS, document))
+                .contains(
+                        "\npgwatchdog_failover_ready 1\n",
+                        "\npgwatchdog_failover_loss_bytes 4096\n")
+                .containsOnlyOnce(
+                        "\npgwatchdog_failover_warning{backend=\"1\",host=\"db2\",port=\"5432\",code=\"pending-restart\"} 1");
+    }
+
+    @Test
+    void thereIsNoForecastWithoutManagedReplication() {
+        assertThat(
+                        json(document(Samples.snapshot(WatchdogState.LEADER)))
+                                .get("failover")
+                                .isJsonNull())
+                .isTrue();
+        assertThat(metrics(MetricsFormat.OPEN_METRICS)).doesNotContain("pgwatchdog_failover_");
     }
 
     @Test

@@ -1,0 +1,67 @@
+package org.pgwatchdog.daemon.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.rules.Forecast;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Trouble;
+
+class ReplicationStatusTest {
+    /// Backend 2 was promoted by mistake. The standby has replayed nothing.
+    private static final List<Report> REPORTS =
+            List.of(
+                    report(0, Report.State.PRIMARY, new WalPosition(1, 500)),
+                    report(1, Report.State.STANDBY, new WalPosition(1, 0)),
+                    report(2, Report.State.PRIMARY, new WalPosition(2, 300)));
+
+    @Test
+    void lagIsMeasuredAgainstThePrimaryOfTheCluster() {
+        assertThat(status(new Forecast(0, 1, 0, false, "", List.of())).lagBytes(1)).hasValue(500);
+    }
+
+    @Test
+    void theHighestTimelineDecidesOnlyIfTheClusterHasNoPrimary() {
+        assertThat(status(new Forecast(-1, -1, 0, false, "no primary", List.of())).lagBytes(1))
+                .hasValue(300);
+        assertThat(status(new Forecast(3, -1, 0, false, "no answer", List.of())).lagBytes(1))
+                .isEmpty();
+    }
+
+    @Test
+    void aReadyForecastNamesTheSuccessor() {
+        assertJson(
+                new Forecast(0, 1, 16, true, "", List.of()),
+                "{ready:true,successor:1,lossBytes:16,synchronous:true,obstacle:null,warnings:[]}");
+    }
+
+    @Test
+    void controlCharactersFromOtherNodesAreReplaced() {
+        Trouble trouble = new Trouble(Trouble.Code.REPLAY_PAUSED, "a\nb", "c\033d");
+
+        assertJson(
+                new Forecast(0, 1, 0, false, "", List.of(new Forecast.Warning(1, trouble)))
+                        .blockedBy("e\rf"),
+                """
+                {ready:false,successor:null,lossBytes:0,synchronous:false,obstacle:'e?f',
+                 warnings:[{backend:1,code:'replay-paused',cause:'a?b',remedy:'c?d'}]}
+                """);
+    }
+
+    private static void assertJson(Forecast forecast, String expected) {
+        assertThat(status(forecast).failoverJson().orElseThrow())
+                .hasToString(JsonParser.parseString(expected).toString());
+    }
+
+    private static ReplicationStatus status(Forecast forecast) {
+        return new ReplicationStatus(REPORTS, Optional.empty(), Optional.of(forecast));
+    }
+
+    private static Report report(int backend, Report.State state, WalPosition position) {
+        return new Report(backend, state, "1", position, Report.Server.UNKNOWN, Trouble.NONE);
+    }
+}
