@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
         description = {
             "Shows the cluster as the local node sees it.",
             "Prints this node's state, the leader, the quorum and the virtual IP, and a line for each node"
-                    + " and each backend, then the latest warnings. Exit code 0 says that the daemon"
+                    + " and each backend, then the latest warnings. With manage_replication it also says"
+                    + " whether a failover would succeed now. Exit code 0 says that the daemon"
                     + " answers, not that the cluster is well."
         },
         footer = {

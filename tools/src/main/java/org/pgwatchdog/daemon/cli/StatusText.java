@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.client.Status;
@@ -54,6 +55,7 @@ final class StatusText {
         shown.text.append('\n');
         shown.nodes();
         shown.backends(answers);
+        shown.failover();
         shown.warnings(warnings);
         return shown.text.toString().stripTrailing();
     }
@@ -292,9 +294,11 @@ final class StatusText {
                     .cell(backend.role());
             Status.Replication known = backend.replication();
             if (known != null) {
-                boolean works = known.streaming() || known.state().equals("primary");
+                Optional<String> halted = halted(known);
+                boolean works =
+                        halted.isEmpty() && (known.streaming() || known.state().equals("primary"));
                 table.cell(orDash(known.timeline()))
-                        .cell(doing(known), works ? Tone.PLAIN : Tone.DOUBTFUL)
+                        .cell(halted.orElse(doing(known)), works ? Tone.PLAIN : Tone.DOUBTFUL)
                         .cell(backend.lagBytes() == null ? "-" : bytes(backend.lagBytes()))
                         .cell(orDash(known.slot()));
             } else if (managed) {
@@ -315,6 +319,46 @@ final class StatusText {
                         }
                     });
         }
+    }
+
+    private void failover() {
+        Status.Failover forecast = status.failover();
+        if (forecast == null) {
+            return;
+        }
+        if (forecast.ready()) {
+            String loss =
+                    forecast.synchronous()
+                            ? "no acknowledged commit"
+                            : "up to " + bytes(forecast.lossBytes()) + " of WAL";
+            // This line is at most a few characters too long, and scripts can match it if it is
+            // whole.
+            text.append(
+                    "Failover: ready. Backend "
+                            + forecast.successor()
+                            + " would be promoted; "
+                            + loss
+                            + " would be lost.\n");
+        } else {
+            line("Failover:", "NOT POSSIBLE: " + orDash(forecast.obstacle()) + ".", Tone.BAD);
+        }
+        for (Status.Warning warning : status.additionalWarnings()) {
+            line("warning", "backend " + warning.backend() + ": " + warning.cause(), Tone.DOUBTFUL);
+            if (!warning.remedy().isEmpty()) {
+                more(warning.remedy(), Tone.PLAIN);
+            }
+        }
+    }
+
+    /// The words that replace "writes" or "follows" if the server's trouble makes them untrue.
+    private static Optional<String> halted(Status.Replication known) {
+        Problem trouble = known.trouble();
+        return switch (known.state() + " " + (trouble == null ? "" : trouble.code())) {
+            case "primary commits-wait" -> Optional.of("commits wait");
+            case "primary wal-stalled" -> Optional.of("WAL stalled");
+            case "standby replay-paused" -> Optional.of("replay paused");
+            default -> Optional.empty();
+        };
     }
 
     private static String doing(Status.Replication known) {

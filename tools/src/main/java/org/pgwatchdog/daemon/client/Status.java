@@ -25,6 +25,7 @@ public record Status(
         @Nullable Legacy legacy,
         List<Backend> backends,
         @Nullable String noPrimary,
+        @Nullable Failover failover,
         @Nullable Takeover lastTakeover,
         List<String> problems) {
     private static final Gson GSON = new Gson();
@@ -46,6 +47,22 @@ public record Status(
 
     public boolean isLocal(Node node) {
         return node.id() == local.id();
+    }
+
+    /// The warnings of the failover forecast, except those that are already the trouble of their backend.
+    public List<Warning> additionalWarnings() {
+        return failover == null
+                ? List.of()
+                : failover.warnings().stream().filter(warning -> !isTrouble(warning)).toList();
+    }
+
+    private boolean isTrouble(Warning warning) {
+        return backends.stream()
+                .filter(backend -> backend.id() == warning.backend())
+                .flatMap(backend -> backend.trouble().stream())
+                .anyMatch(trouble ->
+                        trouble.code().equals(warning.code())
+                                && trouble.cause().equals(warning.cause()));
     }
 
     public record Local(int id, String state, String role) {}
@@ -208,6 +225,28 @@ public record Status(
             boolean streaming,
             @Nullable String slot,
             @Nullable Problem trouble) {}
+
+    /// What an automatic failover would do now. A status has it only with `manage_replication`.
+    public record Failover(
+            boolean ready,
+            @Nullable Integer successor,
+            long lossBytes,
+            boolean synchronous,
+            @Nullable String obstacle,
+            List<Warning> warnings) {
+        public Failover {
+            warnings = requireNonNullElse(warnings, List.of());
+        }
+    }
+
+    /// A problem of one backend that would delay a failover, or that would surface after it.
+    ///
+    /// @param remedy empty if there is none
+    public record Warning(int backend, String code, String cause, String remedy) {
+        public Warning {
+            remedy = requireNonNullElse(remedy, "");
+        }
+    }
 
     public record Takeover(Phases phasesMs) {}
 

@@ -9,6 +9,8 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.status.EventHistory;
@@ -332,6 +334,68 @@ class StatusTextTest {
                         .replace("\"backends\":[]", "backends:[" + backend + "]");
 
         assertThat(text(status)).endsWith("\nbackend 100 gone");
+    }
+
+    @Test
+    void aReadyFailoverIsShownDirectlyBelowTheBackends() {
+        assertThat(withFailover("primary", "null", "{ready:true,successor:1,lossBytes:0}"))
+                .endsWith(
+                        """
+                        0   db:5432     up      primary  2         writes       -    -
+                        Failover: ready. Backend 1 would be promoted; up to 0 B of WAL would be lost.\
+                        """);
+        assertThat(
+                        withFailover(
+                                "primary",
+                                "null",
+                                "{ready:true,successor:2,lossBytes:64,synchronous:true}"))
+                .endsWith(
+                        "\nFailover: ready. Backend 2 would be promoted; no acknowledged commit would be lost.");
+    }
+
+    @Test
+    void anObstacleIsFollowedByTheWarningsThatAreNotTroubles() {
+        String failover =
+                """
+                {ready:false,obstacle:'no standby\033[2J replays',warnings:[
+                 {backend:0,code:'replay-paused',cause:'replay is paused',remedy:'resume it'},
+                 {backend:0,code:'pending-restart',cause:'a setting has changed',remedy:'restart it'}]}
+                """;
+        String trouble = "{code:'replay-paused',cause:'replay is paused',remedy:'resume it'}";
+
+        assertThat(withFailover("standby", trouble, failover))
+                .endsWith(
+                        """
+                        backend 0 replay is paused
+                                  resume it
+                        Failover: NOT POSSIBLE: no standby?[2J replays.
+                        warning   backend 0: a setting has changed
+                                  restart it\
+                        """);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "primary, commits-wait, commits wait",
+        "primary, wal-stalled, WAL stalled",
+        "primary, unused-slot, writes",
+        "standby, replay-paused, replay paused",
+        "standby, pending-restart, follows 1"
+    })
+    void aServerThatMakesNoProgressIsNotShownAsWorking(String state, String code, String shown) {
+        assertThat(withFailover(state, "{code:'" + code + "',cause:why}", "null"))
+                .containsPattern("\n0 +db:5432 +up +" + state + " +2 +" + shown + " +- +-\n")
+                .doesNotContain("Failover");
+    }
+
+    private static String withFailover(String state, String trouble, String failover) {
+        String members =
+                """
+                backends:[{id:0,host:db,port:5432,status:up,role:%s,
+                 replication:{state:%s,timeline:2,follows:1,streaming:true,trouble:%s}}],failover:%s
+                """
+                        .formatted(state, state, trouble, failover);
+        return text(json("null", "null", "null", "[]").replace("\"backends\":[]", members));
     }
 
     private static String node(int id, String vipReachable) {

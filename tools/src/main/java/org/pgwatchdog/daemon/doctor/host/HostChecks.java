@@ -126,6 +126,11 @@ public final class HostChecks {
                         settings.replication().managed(),
                         "manage_replication is off",
                         "replication",
-                        _ -> new ReplicationCheck(settings, daemon).look()));
+                        _ -> new ReplicationCheck(settings, daemon).look()),
+                Check.when(
+                        settings.replication().managed(),
+                        "manage_replication is off",
+                        "failover",
+                        _ -> FailoverCheck.findings(daemon.status(), settings.failoverLimits())));
     }
 }

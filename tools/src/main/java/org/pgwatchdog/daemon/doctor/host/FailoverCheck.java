@@ -1,0 +1,53 @@
+package org.pgwatchdog.daemon.doctor.host;
+
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.pgwatchdog.bridge.conf.FailoverLimitSettings;
+import org.pgwatchdog.daemon.client.Status;
+import org.pgwatchdog.daemon.doctor.check.CheckFinding;
+
+/// `failover`: reports the running daemon's forecast of a failover. The check `replication` reports the troubles of the
+/// backends, so they are not repeated here.
+final class FailoverCheck {
+    private FailoverCheck() {}
+
+    /// @param status the running daemon's status
+    static List<CheckFinding> findings(Optional<Status> status, FailoverLimitSettings limits) {
+        if (status.isEmpty()) {
+            return skipped("needs the running daemon, which predicts the failover").alone();
+        }
+        Status.Failover forecast = status.get().failover();
+        if (forecast == null) {
+            return skipped(
+                            "the running daemon is of an older version, or was started without manage_replication")
+                    .alone();
+        }
+        List<CheckFinding> findings = new ArrayList<>();
+        findings.add(
+                forecast.ready()
+                        ? ok("backend " + forecast.successor() + " would be promoted")
+                        : fail(
+                                "a failover is not possible: " + forecast.obstacle(),
+                                "remove this obstacle; pgwatchdog status shows the state of each node and backend"));
+        for (Status.Warning warning : status.get().additionalWarnings()) {
+            findings.add(
+                    warn(
+                            "backend " + warning.backend() + ": " + warning.cause(),
+                            warning.remedy()));
+        }
+        // A forecast that is not ready may know nothing about the primary's settings.
+        if (forecast.ready() && !forecast.synchronous() && limits.maxLossBytes() < 0) {
+            findings.add(
+                    warn(
+                            "replication is asynchronous, and an automatic failover may lose any amount of WAL",
+                            "set replication_max_loss on each node, for example to 1MB, or set synchronous_standby_names in PostgreSQL"));
+        }
+        return findings;
+    }
+}
