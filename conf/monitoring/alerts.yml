@@ -108,6 +108,26 @@ groups:
           summary: "PostgreSQL {{ $labels.backend }} ({{ $labels.host }}:{{ $labels.port }}) needs an operator"
           runbook: "`pgwatchdog status` names the cause and the remedy."
 
+      # Only nodes with a quorum count, because a node that is cut off cannot judge the cluster.
+      - alert: PgwatchdogFailoverNotReady
+        expr: min by (job) (pgwatchdog_failover_ready and on (job, instance) (pgwatchdog_quorum >= 0)) == 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: If the primary's host were lost now, the automatic failover would not succeed
+          runbook: Run `pgwatchdog status`; the line that begins with "Failover" names the obstacle.
+
+      # The delay leaves time for a planned change of settings on one host after the other.
+      - alert: PgwatchdogFailoverWarning
+        expr: max by (job, backend, host, port, code) (pgwatchdog_failover_warning) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "PostgreSQL {{ $labels.backend }} ({{ $labels.host }}:{{ $labels.port }}) has a problem that would affect a failover: {{ $labels.code }}"
+          runbook: "`pgwatchdog status` names the cause and the remedy."
+
       - alert: PgwatchdogNoPrimary
         expr: max by (job) (pgwatchdog_backend_primary) == -1
         for: 15s
