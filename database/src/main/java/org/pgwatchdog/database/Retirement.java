@@ -18,7 +18,7 @@ final class Retirement {
     /// From the order until no process of the server runs any more.
     private static final Duration SUSPENSION_MAX = Duration.ofSeconds(2);
 
-    /// A fast shutdown writes a checkpoint, and waits until the standbys have received everything.
+    /// The time for the shutdown checkpoint. After it, the server is stopped without one.
     private static final Duration SHUTDOWN_MAX = Duration.ofSeconds(60);
 
     /// From SIGKILL until the kernel has removed the processes.
@@ -102,24 +102,13 @@ final class Retirement {
     /// Has a living primary shut down in order, and starts it again as a standby.
     private Outcome restart(FencedServer server, Postmaster primary) throws IOException {
         DataDirectory data = server.data();
-        Processes processes = new Processes();
         PostgresPrograms programs = PostgresPrograms.of(data);
         server.rememberLog(primary);
         inTime(() -> replaced(data));
         LOG.info("shutting PostgreSQL down: backend={} {}", server.backend(), primary);
-        int error = processes.calls().kill(primary.pid(), SystemCalls.SIGINT);
-        if (error == SystemCalls.EPERM) {
-            return new Outcome.Failed(primary + " belongs to another user");
-        }
-        boolean ended =
-                Limited.await(
-                        SHUTDOWN_MAX, () -> !processes.isAlive(primary) || server.isSuspended());
+        new Shutdown(data, primary, server::isSuspended).run(SHUTDOWN_MAX);
         if (server.isSuspended()) {
             return kill(server, primary, () -> replaced(data));
-        }
-        if (!ended) {
-            return new Outcome.Failed(
-                    "PostgreSQL has not shut down within " + SHUTDOWN_MAX.toSeconds() + " s");
         }
         CommandOutcome start = programs.start(server.log(), START_MAX);
         if (data.role() == DataDirectory.Role.STANDBY) {

@@ -1,0 +1,180 @@
+package org.pgwatchdog.database;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A fast shutdown that neither a standby nor the WAL archive can delay for long. An instance is used once, and blocks.
+///
+/// PostgreSQL waits for other hosts twice during a fast shutdown. Before the shutdown checkpoint, it waits until no WAL
+/// sender has output pending. After the checkpoint, it waits until the standbys have confirmed all WAL and the archiver has
+/// finished. This class ends the first wait by terminating WAL senders, and the second by an immediate shutdown. At that
+/// point `pg_control` already says "shut down", so the next start needs no crash recovery.
+final class Shutdown {
+    private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
+
+    /// How long WAL senders and the archiver may delay the shutdown before the checkpoint, and again after it.
+    private static final Duration GRACE = Duration.ofSeconds(2);
+
+    /// If the shutdown checkpoint has not begun after this time, all WAL senders are terminated, not only those that lag.
+    private static final Duration SENDERS_MAX = Duration.ofSeconds(10);
+
+    /// In an immediate shutdown, the postmaster itself kills the children that are left after 5 s.
+    private static final Duration IMMEDIATE_MAX = Duration.ofSeconds(7);
+
+    /// From SIGKILL until the kernel has removed the processes.
+    private static final Duration KILL_MAX = Duration.ofSeconds(10);
+
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final int SIGQUIT = 3;
+
+    /// `DB_SHUTDOWNING` in `pg_control`: the shutdown checkpoint of a primary has begun.
+    private static final int CHECKPOINT_BEGUN = 3;
+
+    private final DataDirectory data;
+    private final Postmaster postmaster;
+    private final BooleanSupplier abandoned;
+    private final Processes processes = new Processes();
+
+    /// The processes of `archive_command` and `restore_command`. They cannot be found once their parent has exited.
+    private final Set<ProcessHandle> commands = new HashSet<>();
+
+    private @Nullable Future<ControlFile> reading;
+
+    /// @param abandoned whether the caller ends the server in another way, so that [#run] must return at once
+    Shutdown(DataDirectory data, Postmaster postmaster, BooleanSupplier abandoned) {
+        this.data = data;
+        this.postmaster = postmaster;
+        this.abandoned = abandoned;
+    }
+
+    /// Shuts down the server of this data directory, if it runs. See [#run].
+    static void stop(DataDirectory data, Duration limit) throws IOException {
+        Optional<Postmaster> running = data.postmaster();
+        if (running.isPresent()) {
+            new Shutdown(data, running.get(), () -> false).run(limit);
+        }
+    }
+
+    /// Shuts the server down, and waits until the postmaster has exited.
+    ///
+    /// @param limit the time for the shutdown checkpoint. After it the server is stopped without one, which takes up to 17 s
+    ///     more, and the next start performs crash recovery
+    /// @throws IOException if the server still runs
+    void run(Duration limit) throws IOException {
+        rememberCommands();
+        signal(SystemCalls.SIGINT);
+        boolean clean = awaitCheckpoint(limit);
+        if (clean) {
+            boolean _ = awaitExit(GRACE);
+        }
+        if (!isOver()) {
+            LOG.warn(
+                    "requesting an immediate shutdown of PostgreSQL, because {}: {}",
+                    clean
+                            ? "it still waits for a standby or for the archiver after its shutdown checkpoint"
+                            : "the fast shutdown has not finished within "
+                                    + limit.toSeconds()
+                                    + " s",
+                    data.path());
+            stopImmediately();
+        }
+        killCommands();
+    }
+
+    /// @return whether the shutdown checkpoint, or the last restartpoint of a standby, is written
+    private boolean awaitCheckpoint(Duration limit) throws IOException {
+        TimeLimit whole = new TimeLimit(limit);
+        TimeLimit laggingSenders = new TimeLimit(GRACE);
+        TimeLimit allSenders = new TimeLimit(SENDERS_MAX);
+        while (!awaitExit(POLL) && !whole.spent()) {
+            rememberCommands();
+            Optional<ControlFile> control = control();
+            if (control.filter(ControlFile::isShutDown).isPresent()) {
+                return true;
+            }
+            // The signal is repeated, because a WAL sender can block again while it sends its error
+            // message.
+            if (laggingSenders.spent()
+                    && control.filter(file -> file.state() != CHECKPOINT_BEGUN).isPresent()) {
+                WalSenders senders = WalSenders.of(postmaster);
+                (allSenders.spent() ? senders.all() : senders.lagging())
+                        .forEach(ProcessHandle::destroy);
+            }
+        }
+        return false;
+    }
+
+    private void stopImmediately() throws IOException {
+        rememberCommands();
+        signal(SIGQUIT);
+        // The archiver ignores SIGQUIT while it waits for its command.
+        killCommands();
+        if (awaitExit(IMMEDIATE_MAX)) {
+            return;
+        }
+        rememberCommands();
+        processes.killChildren(postmaster);
+        processes.kill(postmaster);
+        if (!awaitExit(KILL_MAX)) {
+            throw new IOException(
+                    "PostgreSQL was killed, but the kernel has not ended " + postmaster + " yet");
+        }
+    }
+
+    /// Reads `pg_control`. A disk that hangs blocks one other thread, and not this one.
+    ///
+    /// @return empty if the file cannot be read now
+    private Optional<ControlFile> control() {
+        if (reading == null || reading.isDone()) {
+            reading = Limited.begin(data::control);
+        }
+        try {
+            return Limited.answer(reading, POLL);
+        } catch (IOException e) {
+            LOG.debug("cannot read pg_control during the shutdown", e);
+            return Optional.empty();
+        }
+    }
+
+    private void signal(int signal) throws IOException {
+        if (processes.isAlive(postmaster)
+                && processes.calls().kill(postmaster.pid(), signal) == SystemCalls.EPERM) {
+            throw new IOException(postmaster + " belongs to another user");
+        }
+    }
+
+    private boolean awaitExit(Duration limit) throws InterruptedIOException {
+        boolean over = Limited.await(limit, this::isOver);
+        if (!over && Thread.currentThread().isInterrupted()) {
+            throw new InterruptedIOException("interrupted while PostgreSQL was shutting down");
+        }
+        return over;
+    }
+
+    private boolean isOver() {
+        return !processes.isAlive(postmaster) || abandoned.getAsBoolean();
+    }
+
+    private void rememberCommands() {
+        Optional<ProcessHandle> server =
+                ProcessHandle.of(postmaster.pid()).filter(_ -> processes.isAlive(postmaster));
+        server.ifPresent(parent ->
+                parent.descendants()
+                        .filter(process -> !process.parent().equals(server))
+                        .forEach(commands::add));
+    }
+
+    private void killCommands() {
+        commands.forEach(ProcessHandle::destroyForcibly);
+    }
+}
