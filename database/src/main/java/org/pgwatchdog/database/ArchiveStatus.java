@@ -1,0 +1,122 @@
+package org.pgwatchdog.database;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// The directory `pg_wal/archive_status`, which records the WAL files that a server has yet to archive.
+///
+/// Only the files that recovery needs are considered: complete segments and timeline history files.
+public record ArchiveStatus(DataDirectory data) {
+    private static final String READY = ".ready";
+    private static final String DONE = ".done";
+    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
+    private static final Pattern HISTORY = Pattern.compile("[0-9A-F]{8}\\.history");
+
+    /// A file that waits for the archiver.
+    ///
+    /// @param end the LSN that its timeline must reach for the file to be part of a history: the end of a segment, or the
+    ///     first byte after the switch point for a history file
+    private record Ready(String name, WalPosition end) {}
+
+    /// The waiting files that belong to the ancestors of a timeline, the oldest first.
+    public List<String> readyBefore(long timeline) throws IOException {
+        List<WalPosition> ancestors = TimelineHistory.read(data, timeline);
+        return ready().stream()
+                .filter(file -> ancestors.stream().anyMatch(end -> includes(end, file.end())))
+                .map(Ready::name)
+                .toList();
+    }
+
+    private static boolean includes(WalPosition end, WalPosition position) {
+        return end.timeline() == position.timeline() && position.offset() <= end.offset();
+    }
+
+    /// The waiting files that end at or before an LSN, the oldest first.
+    public List<String> readyUpTo(long lsn) throws IOException {
+        return ready().stream()
+                .filter(file -> file.end().offset() <= lsn)
+                .map(Ready::name)
+                .toList();
+    }
+
+    /// Whether the WAL file is still in `pg_wal`.
+    public boolean exists(String name) {
+        return Files.exists(file(name));
+    }
+
+    /// Records that a file is in the archive.
+    public void markDone(String name) throws IOException {
+        rename(name, READY, DONE);
+    }
+
+    /// Records that a file is not in the archive, whatever its status was.
+    public void markReady(String name) throws IOException {
+        rename(name, DONE, READY);
+        Disk.note(directory().resolve(name + READY), "");
+    }
+
+    private void rename(String name, String from, String to) throws IOException {
+        try {
+            Files.move(
+                    directory().resolve(name + from),
+                    directory().resolve(name + to),
+                    StandardCopyOption.ATOMIC_MOVE);
+        } catch (NoSuchFileException _) {
+            return; // A restartpoint or pg_rewind has removed the status file.
+        }
+        Disk.sync(directory());
+    }
+
+    private List<Ready> ready() throws IOException {
+        List<Ready> found = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory(), "*" + READY)) {
+            for (Path entry : entries) {
+                String name = String.valueOf(entry.getFileName()).replace(READY, "");
+                end(name).ifPresent(end -> found.add(new Ready(name, end)));
+            }
+        }
+        // The name of a history file sorts before the segments of its timeline.
+        found.sort(Comparator.comparing(Ready::name));
+        return found;
+    }
+
+    /// @return empty for other kinds of files, and for a status file without its WAL file
+    private Optional<WalPosition> end(String name) throws IOException {
+        boolean isHistory = HISTORY.matcher(name).matches();
+        if (!isHistory && !SEGMENT.matcher(name).matches()) {
+            return Optional.empty();
+        }
+        long timeline = Long.parseLong(name.substring(0, 8), 16);
+        if (isHistory) {
+            return TimelineHistory.read(data, timeline).stream()
+                    .reduce((_, later) -> later)
+                    .map(parent -> new WalPosition(timeline, parent.offset() + 1));
+        }
+        try {
+            long high = Long.parseLong(name.substring(8, 16), 16);
+            long number = Long.parseLong(name.substring(16), 16);
+            return Optional.of(
+                    new WalPosition(
+                            timeline, (high << 32) + (number + 1) * Files.size(file(name))));
+        } catch (NoSuchFileException _) {
+            return Optional.empty();
+        }
+    }
+
+    private Path file(String name) {
+        return data.path().resolve("pg_wal").resolve(name);
+    }
+
+    private Path directory() {
+        return file("archive_status");
+    }
+}
