@@ -87,7 +87,9 @@ final class DatabaseCommand extends CommandGroup {
         @Option(
                 names = "--force",
                 description =
-                        "Accept the loss of rows that only backends have which do not answer.")
+                        "Accept the loss of rows that only backends have which do not answer."
+                                + " This also overrides replication_max_loss, and the known problems of a"
+                                + " backend that is named with --to.")
         private boolean force;
 
         @Override

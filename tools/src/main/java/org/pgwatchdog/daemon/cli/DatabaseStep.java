@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
@@ -22,6 +23,17 @@ abstract class DatabaseStep extends DaemonCommand {
 
     /// How long the node that carries out an order may be silent.
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
+
+    /// The troubles that do not keep a server from streaming or from being the primary.
+    private static final Set<Trouble.Code> HARMLESS =
+            Set.of(
+                    Trouble.Code.NONE,
+                    Trouble.Code.UNUSED_SLOT,
+                    Trouble.Code.COMMITS_WAIT,
+                    Trouble.Code.PENDING_RESTART,
+                    Trouble.Code.SETTINGS_DIFFER,
+                    Trouble.Code.ARCHIVER_FAILING,
+                    Trouble.Code.UNARCHIVED_WAL);
 
     /// Whoever carries out orders.
     private interface Executor {
@@ -103,14 +115,15 @@ abstract class DatabaseStep extends DaemonCommand {
                 heard = last.succeeded() ? System.nanoTime() : heard;
             }
         }
-        return print(outcome(last));
+        return print(outcome(order().backend(), last));
     }
 
-    private ControlAnswer outcome(Reply last) {
-        String name = "backend " + order().backend();
+    /// The result of `follow` or `copy`, judged by the last report of the backend.
+    static ControlAnswer outcome(int backend, Reply last) {
+        String name = "backend " + backend;
         Report report = last.report();
         Trouble trouble = last.succeeded() ? report.trouble() : last.failure();
-        boolean harmless = trouble.isNone() || trouble.code() == Trouble.Code.UNUSED_SLOT;
+        boolean harmless = HARMLESS.contains(trouble.code());
         if (harmless && report.is(Report.State.PRIMARY)) {
             return ControlAnswer.done(name + " is the primary");
         }

@@ -1,0 +1,30 @@
+package org.pgwatchdog.daemon.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.rules.WalHistory;
+
+class DatabaseStepTest {
+    @ParameterizedTest
+    @CsvSource({
+        "PRIMARY, NONE, true",
+        "PRIMARY, UNUSED_SLOT, true",
+        "PRIMARY, COMMITS_WAIT, true",
+        "PRIMARY, ARCHIVER_FAILING, true",
+        "PRIMARY, WAL_STALLED, false",
+        "PRIMARY, SECOND_PRIMARY, false",
+        "STOPPED, PENDING_RESTART, false"
+    })
+    void harmlessTroublesOfAWorkingServerDoNotFailTheCommand(
+            Report.State state, Trouble.Code code, boolean done) {
+        Report report = Report.of(1, state).with(new Trouble(code, "cause", "remedy"));
+        Reply reply = new Reply(Trouble.NONE, "", report, WalHistory.NONE, 0, false);
+
+        assertThat(DatabaseStep.outcome(1, reply).done()).isEqualTo(done);
+    }
+}
