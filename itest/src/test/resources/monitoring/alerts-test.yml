@@ -210,3 +210,32 @@ tests:
       - expr: count(ALERTS{alertname="PgwatchdogNotJoined", alertstate="firing", instance="b", severity="warning"})
         eval_time: 50s
         exp_samples: [{labels: '{}', value: 1}]
+  - name: a failover is not possible for more than a minute
+    interval: 5s
+    input_series:
+      - {series: 'pgwatchdog_quorum{instance="a"}', values: '1x30'}
+      - {series: 'pgwatchdog_failover_ready{instance="a"}', values: '1x3 0x26'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="PgwatchdogFailoverNotReady", alertstate="firing"})', eval_time: 70s, exp_samples: []}
+      - expr: count(ALERTS{alertname="PgwatchdogFailoverNotReady", alertstate="firing", severity="warning"})
+        eval_time: 90s
+        exp_samples: [{labels: '{}', value: 1}]
+  - name: only a node without a quorum predicts that a failover is not possible
+    interval: 5s
+    input_series:
+      - {series: 'pgwatchdog_quorum{instance="a"}', values: '1x30'}
+      - {series: 'pgwatchdog_failover_ready{instance="a"}', values: '1x30'}
+      - {series: 'pgwatchdog_quorum{instance="b"}', values: '-1x30'}
+      - {series: 'pgwatchdog_failover_ready{instance="b"}', values: '0x30'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="PgwatchdogFailoverNotReady"})', eval_time: 2m, exp_samples: []}
+  - name: a setting waits for a restart for more than five minutes
+    interval: 5s
+    input_series:
+      - {series: 'pgwatchdog_failover_warning{instance="a", backend="1", host="db", port="5432", code="pending-restart"}', values: '1x80'}
+      - {series: 'pgwatchdog_failover_warning{instance="b", backend="1", host="db", port="5432", code="pending-restart"}', values: '1x80'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="PgwatchdogFailoverWarning", alertstate="firing"})', eval_time: 4m, exp_samples: []}
+      - expr: count(ALERTS{alertname="PgwatchdogFailoverWarning", alertstate="firing", backend="1", code="pending-restart", severity="warning"})
+        eval_time: 6m
+        exp_samples: [{labels: '{}', value: 1}]
