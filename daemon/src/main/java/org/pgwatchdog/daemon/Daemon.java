@@ -1,6 +1,5 @@
 package org.pgwatchdog.daemon;
 
-import org.pgwatchdog.database.StandbyStart;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -56,6 +55,7 @@ import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.daemon.wiring.VipGuards;
 import org.pgwatchdog.daemon.wiring.VipWiring;
 import org.pgwatchdog.database.PrimaryFence;
+import org.pgwatchdog.database.StandbyStart;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.vip.InterfaceCondition;
 import org.pgwatchdog.vip.InterfaceMonitor;

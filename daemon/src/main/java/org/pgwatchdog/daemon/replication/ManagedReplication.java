@@ -31,7 +31,6 @@ public final class ManagedReplication implements AutoCloseable {
     private final PoolBridge bridge;
     private final NodeCluster cluster;
     private final Replication replication;
-    private final BackendNodes backendNodes;
     private final ClusterObstacles obstacles;
 
     /// What it needs of its node.
@@ -53,7 +52,6 @@ public final class ManagedReplication implements AutoCloseable {
         this.node = node;
         this.bridge = bridge;
         this.cluster = new NodeCluster(settings, node, bridge, clients);
-        this.backendNodes = new BackendNodes(settings);
         this.obstacles = ClusterObstacles.of(settings);
         this.replication =
                 new Replication(
@@ -66,7 +64,6 @@ public final class ManagedReplication implements AutoCloseable {
     /// Returns at once.
     public void start() {
         node.peers().get().answerBy(this::reply);
-        backendNodes.refresh();
         replication.start();
     }
 
@@ -133,7 +130,7 @@ public final class ManagedReplication implements AutoCloseable {
             return forecast;
         }
         return CoreAnswers.await(node.snapshot().get())
-                .flatMap(now -> obstacles.find(now, primary, backendNodes.beside(primary)))
+                .flatMap(now -> obstacles.find(now, primary, cluster.nodesBeside(primary)))
                 .map(forecast::blockedBy)
                 .orElse(forecast);
     }

@@ -134,12 +134,14 @@ final class NodeCluster implements Cluster {
     @Override
     public boolean isHostAlive(int backend) {
         return snapshot().stream()
-                .flatMap(now -> nodesBeside(backend).stream().flatMap(id -> now.node(id.value()).stream()))
+                .flatMap(now ->
+                        nodesBeside(backend).stream().flatMap(id -> now.node(id.value()).stream()))
                 .filter(one -> one.reachable() && one.kind() == NodeSnapshot.Kind.PGWATCHDOG)
                 .anyMatch(one -> one.lastHeard().orElse(Duration.ZERO).compareTo(HEARD) < 0);
     }
 
-    private Set<NodeId> nodesBeside(int backend) {
+    /// The nodes on the host of this backend. Only the first call waits for a name server.
+    Set<NodeId> nodesBeside(int backend) {
         if (backend < 0 || backend >= settings.bridge().backends().size()) {
             return Set.of();
         }

@@ -1,6 +1,5 @@
 package org.pgwatchdog.daemon.replication;
 
-import org.pgwatchdog.replication.rules.Details;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonDeserializer;
@@ -12,6 +11,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 

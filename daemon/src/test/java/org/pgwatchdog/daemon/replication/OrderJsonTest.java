@@ -1,16 +1,16 @@
 package org.pgwatchdog.daemon.replication;
 
-import com.google.gson.JsonObject;
-import org.pgwatchdog.replication.rules.Details;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 
@@ -52,8 +52,13 @@ class OrderJsonTest {
                 """;
         String text = REPLY.replace("'trouble'", details);
 
-        assertThat(OrderJson.of(OrderJson.reply(JsonParser.parseString(text)))).isEqualTo(JsonParser.parseString(text));
-        assertThat(OrderJson.reply(JsonParser.parseString(text.replace("ISOLATED", "LONELY"))).report().details().flags())
+        assertThat(OrderJson.of(OrderJson.reply(JsonParser.parseString(text))))
+                .isEqualTo(JsonParser.parseString(text));
+        assertThat(
+                        OrderJson.reply(JsonParser.parseString(text.replace("ISOLATED", "LONELY")))
+                                .report()
+                                .details()
+                                .flags())
                 .containsExactly(Details.Flag.UNKNOWN);
     }
 
