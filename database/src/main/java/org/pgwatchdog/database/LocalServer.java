@@ -280,13 +280,7 @@ public final class LocalServer {
         }
         data.markStandby();
         stopNote.write(data);
-        if (data.runs()) {
-            CommandOutcome outcome = PostgresPrograms.of(data).stop(STOP_MAX);
-            if (data.runs()) {
-                throw new IOException(
-                        "PostgreSQL has not shut down: " + PostgresPrograms.complaint(outcome));
-            }
-        }
+        Shutdown.stop(data, STOP_MAX);
     }
 
     /// The `primary_conninfo` that it has after [#receiveFrom].

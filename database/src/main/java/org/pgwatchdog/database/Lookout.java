@@ -130,7 +130,7 @@ final class Lookout {
             }
             Optional<Postmaster> primary = server.primary();
             if (wasSuspended && primary.isEmpty()) {
-                StandingServer.killStrays(server.data());
+                StandingServer.killOrphans(server.data());
             }
             if (wasSuspended && primary.isPresent() && !server.isBanned()) {
                 stopIfAsked(server, primary.get());

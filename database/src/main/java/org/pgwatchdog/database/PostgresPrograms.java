@@ -27,8 +27,7 @@ final class PostgresPrograms {
     private static final Duration READING_MAX = Duration.ofSeconds(5);
 
     /// For programs that log in. Each has a time limit of its own; the operator's limits are meant for applications.
-    private static final String SESSION =
-            "-c statement_timeout=0 -c lock_timeout=0";
+    private static final String SESSION = "-c statement_timeout=0 -c lock_timeout=0";
 
     private static final Pattern ERROR = Pattern.compile("\\b(error|fatal|ERROR|FATAL): +");
 
@@ -90,11 +89,6 @@ final class PostgresPrograms {
         // After pg_ctl it waits some seconds more; at the limit, the server would be killed with
         // it.
         return runner.run(command(DEBIAN_CONTROL, words), limit.multipliedBy(3));
-    }
-
-    /// Shuts the server down in order, without waiting for its clients.
-    CommandOutcome stop(Duration limit) {
-        return control("stop", List.of("-m", "fast"), limit);
     }
 
     /// Makes a primary of a standby.

@@ -2,7 +2,9 @@ package org.pgwatchdog.database;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import org.pgwatchdog.command.CommandOutcome;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +51,10 @@ final class Retirement {
                 }
                 Optional<Postmaster> running = Limited.files(DISK_MAX, data::postmaster);
                 if (running.isEmpty()) {
-                    inTime(() -> replaced(data));
+                    inTime(() -> {
+                        StandingServer.killOrphans(data);
+                        replaced(data);
+                    });
                     return new Outcome.Stopped();
                 }
                 if (Limited.files(DISK_MAX, () -> data.role(running.get()))
@@ -104,12 +109,24 @@ final class Retirement {
         DataDirectory data = server.data();
         PostgresPrograms programs = PostgresPrograms.of(data);
         server.rememberLog(primary);
-        inTime(() -> replaced(data));
+        boolean managed = StandbyStart.isManaged(list.directory());
+        StopNote note = new StopNote(list.directory(), server.backend());
+        inTime(() -> {
+            replaced(data);
+            if (managed) {
+                note.write(data);
+            }
+        });
+        // Clients wait from here on, so the settings are read during the shutdown.
+        Future<List<String>> overrides =
+                Limited.begin(() -> managed ? StandbyStart.overrides(data) : List.of());
         LOG.info("shutting PostgreSQL down: backend={} {}", server.backend(), primary);
         new Shutdown(data, primary, server::isSuspended).run(SHUTDOWN_MAX);
         if (server.isSuspended()) {
             return kill(server, primary, () -> replaced(data));
         }
+        List<String> lines = Limited.answer(overrides, DISK_MAX).orElse(StartOverrides.ISOLATION);
+        inTime(() -> new StartOverrides(data).add(lines));
         CommandOutcome start = programs.start(server.log(), START_MAX);
         if (data.role() == DataDirectory.Role.STANDBY) {
             return new Outcome.RunsAsStandby();

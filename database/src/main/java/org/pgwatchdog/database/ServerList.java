@@ -60,6 +60,11 @@ final class ServerList {
         };
     }
 
+    /// The state directory.
+    Path directory() {
+        return directory;
+    }
+
     synchronized boolean isEmpty() {
         return servers.isEmpty();
     }

@@ -36,17 +36,21 @@ final class StandingServer {
         }
     }
 
-    /// Kills what is left of a server whose postmaster has died while all were suspended. Its children would stand there for
-    /// ever, and keep the next one from starting.
-    static void killStrays(DataDirectory data) {
+    /// Kills the processes of a server whose postmaster has died. One that is busy could still acknowledge a commit, and one that
+    /// is suspended would keep the next server from starting for ever.
+    static void killOrphans(DataDirectory data) {
         ProcessHandle.allProcesses()
-                .filter(process -> isStray(process.pid(), data))
+                .filter(process -> worksIn(process, data))
+                .filter(process ->
+                        state(process.pid()) == 'T'
+                                || WalReceivers.titleOf(process).startsWith("postgres: "))
+                .filter(process -> process.parent().filter(it -> worksIn(it, data)).isEmpty())
                 .forEach(ProcessHandle::destroyForcibly);
     }
 
-    private static boolean isStray(long pid, DataDirectory data) {
+    private static boolean worksIn(ProcessHandle process, DataDirectory data) {
         try {
-            return state(pid) == 'T' && Files.isSameFile(ProcessStat.file(pid, "cwd"), data.path());
+            return Files.isSameFile(ProcessStat.file(process.pid(), "cwd"), data.path());
         } catch (IOException _) {
             return false;
         }

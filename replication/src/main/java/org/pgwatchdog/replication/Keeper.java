@@ -2,6 +2,7 @@ package org.pgwatchdog.replication;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -29,6 +30,9 @@ final class Keeper implements AutoCloseable {
     /// How long the end of this process waits for a rewind, which would leave the database unusable.
     private static final Duration REWIND_AT_END = Duration.ofSeconds(30);
 
+    /// How long a rewind waits for the segments that the server had not archived.
+    private static final Duration ARCHIVE_BEFORE_REWIND = Duration.ofSeconds(20);
+
     private final Database database;
     private final Databases databases;
     private final Cluster cluster;
@@ -36,6 +40,7 @@ final class Keeper implements AutoCloseable {
     private final int backend;
     private final Upkeep upkeep;
     private final Repairs repairs;
+    private final Optional<ArchiveBacklog> backlog;
     private final BooleanSupplier responsible;
     private final Thread thread;
     private final long started = System.nanoTime();
@@ -71,6 +76,7 @@ final class Keeper implements AutoCloseable {
                                 plan.autoCopy()),
                         limits);
         this.repairs = new Repairs(plan, limits, database, databases, cluster);
+        this.backlog = database.local().map(ArchiveBacklog::new);
         this.thread = Thread.ofPlatform().daemon().name("keeper-" + backend).unstarted(this::run);
     }
 
@@ -101,7 +107,17 @@ final class Keeper implements AutoCloseable {
         Report report =
                 reply.report().trouble().isNone() ? reply.report().with(trouble) : reply.report();
         return new Reply(
-                reply.failure(), reply.text(), report, reply.history(), reply.bytes(), stillBusy);
+                reply.failure(),
+                reply.text(),
+                withBacklog(report),
+                reply.history(),
+                reply.bytes(),
+                stillBusy);
+    }
+
+    private Report withBacklog(Report report) {
+        return report.with(
+                report.details().with(backlog.map(ArchiveBacklog::warning).orElse(Trouble.NONE)));
     }
 
     private void run() {
@@ -136,7 +152,10 @@ final class Keeper implements AutoCloseable {
         Upkeep.Step step =
                 upkeep.next(Pace.since(started), view, own, source.report(), source.history());
         publish();
-        tellNewWarnings(own);
+        tellNewWarnings(withBacklog(own));
+        if (view.inTouch() && own.streamsFrom(view.primary())) {
+            backlog.ifPresent(it -> it.advance(own.timeline()));
+        }
         repairs.removeStartOverrides(own);
         Object seen = List.of(view, own.state(), own.receiver().source());
         if (!seen.equals(lastSeen)) {
@@ -154,6 +173,10 @@ final class Keeper implements AutoCloseable {
         Trouble result = Trouble.NONE;
         rewinds = step == Upkeep.Step.REWIND;
         try {
+            if (rewinds) {
+                long divergence = basis.history().divergenceOf(basis.own(), basis.primary());
+                backlog.ifPresent(it -> it.drain(divergence, ARCHIVE_BEFORE_REWIND));
+            }
             repairs.take(step, basis);
         } catch (StepFailure e) {
             result = e.trouble();
@@ -167,7 +190,7 @@ final class Keeper implements AutoCloseable {
     }
 
     private void tidySlots(ClusterView view, Report own) {
-        if (!view.inTouch() || !own.answers()) {
+        if (!view.inTouch() || !own.answers() || Slots.areStillNeeded(own, view)) {
             return;
         }
         repairs.releaseFormerSlot(own, view.primary());
@@ -215,6 +238,7 @@ final class Keeper implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        backlog.ifPresent(ArchiveBacklog::close);
         boolean _ = Pace.until(REWIND_AT_END, () -> !rewinds);
         if (repairs.isFetching()) {
             // Ends pg_basebackup. Other programs go on: one may be starting PostgreSQL.

@@ -77,8 +77,7 @@ public final class Prerequisites {
         this.server = server;
         String names = SETTINGS.stream().map(Sql::literal).collect(Collectors.joining(", "));
         for (List<String> row :
-                ask(
-                        "SELECT name, setting FROM pg_settings WHERE name IN (" + names + ")")) {
+                ask("SELECT name, setting FROM pg_settings WHERE name IN (" + names + ")")) {
             settings.put(row.getFirst(), row.getLast());
         }
     }

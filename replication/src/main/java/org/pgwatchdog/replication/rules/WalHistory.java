@@ -31,6 +31,12 @@ public record WalHistory(List<WalPosition> ends, long oldest) {
                 && !(listed && theirs.contains(own));
     }
 
+    /// The LSN up to which a server has the same WAL as this primary.
+    public long divergenceOf(Report server, Report primary) {
+        return server.position().offset()
+                - Lineage.of(server).bytesMissingIn(new Lineage(primary.position(), ends));
+    }
+
     /// What the timeline of a server is to that of this primary.
     Lineage.Relation relationOf(Report server, Report primary) {
         return Lineage.of(server).relationTo(new Lineage(primary.position(), ends));
