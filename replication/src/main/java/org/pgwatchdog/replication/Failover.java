@@ -46,7 +46,7 @@ final class Failover {
         this.wish = wish;
         this.succession = new Succession(plan.names(), wish, limits);
         this.mayAttach = mayAttach;
-        if (wish.lost() >= 0 && !cluster.hasDaemon(wish.lost())) {
+        if (!cluster.hasDaemon(wish.lost())) {
             succession.unfenced();
         }
     }

@@ -33,10 +33,6 @@ public record Slots(Set<Integer> backends, long limit) {
     ///
     /// @param freeBytes on the disk of its log
     public List<String> surplus(Report own, long freeBytes) {
-        if (own.has(Details.Flag.ISOLATED)) {
-            // It may become the primary again, and its standbys would then need their WAL.
-            return List.of();
-        }
         Set<String> wanted =
                 backends.stream()
                         .filter(id -> own.is(State.PRIMARY) && id != own.backend())
@@ -50,6 +46,13 @@ public record Slots(Set<Integer> backends, long limit) {
                                 || slot.keptBytes() > Math.min(limit, freeBytes))
                 .map(Report.Slot::name)
                 .toList();
+    }
+
+    /// Whether this server must keep its slots although it runs as a standby, because it may become the primary again and its
+    /// standbys would then need their WAL.
+    public static boolean areStillNeeded(Report own, ClusterView view) {
+        return own.has(Details.Flag.ISOLATED)
+                && (view.primary() < 0 || view.primary() == own.backend());
     }
 
     /// Names a slot that is not ours, that nobody uses, and that fills the disk.

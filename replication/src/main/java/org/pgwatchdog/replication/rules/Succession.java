@@ -1,6 +1,5 @@
 package org.pgwatchdog.replication.rules;
 
-import java.util.function.Predicate;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
@@ -40,7 +40,10 @@ public final class Succession {
 
     private final Timelines timelines = new Timelines();
     private final Set<Integer> asked = new TreeSet<>();
-    private final Set<Integer> demoted = new TreeSet<>();
+
+    /// When each server was last told to shut down.
+    private final Map<Integer, Duration> demoted = new TreeMap<>();
+
     private Wish wish;
     private boolean planned;
     private boolean unfenced;
@@ -120,7 +123,7 @@ public final class Succession {
 
     /// The lost primary may still be running, because no pgwatchdog on its host fences it.
     public void unfenced() {
-        unfenced = true;
+        unfenced = wish.lost() >= 0;
     }
 
     /// The last [Step.CatchUp] has failed.
@@ -165,7 +168,7 @@ public final class Succession {
                 mayHavePromoted = true;
             }
         }
-        return amongPrimaries(view, all, strays)
+        return amongPrimaries(elapsed, view, all, strays)
                 .orElseGet(() -> amongStandbys(elapsed, view, all, strays));
     }
 
@@ -183,7 +186,8 @@ public final class Succession {
     }
 
     /// The step that a running primary calls for; empty if a standby has to be promoted.
-    private Optional<Step> amongPrimaries(ClusterView view, List<Report> all, List<Report> strays) {
+    private Optional<Step> amongPrimaries(
+            Duration elapsed, ClusterView view, List<Report> all, List<Report> strays) {
         List<Report> latest = onLatestTimeline(view, all);
         for (Report one : all) {
             if (one.is(State.PROMOTING)) {
@@ -201,10 +205,14 @@ public final class Succession {
         // The pools would take an attached stray for the new primary.
         Stream<Report> unwanted =
                 Stream.concat(
-                        all.stream().filter(one -> one.backend() == wish.lost()),
+                        all.stream()
+                                .filter(one ->
+                                        one.backend() == wish.lost() || !latest.contains(one)),
                         strays.stream().filter(one -> view.isAttached(one.backend())));
-        for (Report one : unwanted.toList()) {
-            if (one.is(State.PRIMARY) && demoted.add(one.backend())) {
+        for (Report one : unwanted.filter(it -> it.is(State.PRIMARY)).toList()) {
+            Duration last = demoted.get(one.backend());
+            if (last == null || elapsed.minus(last).compareTo(PATIENCE) >= 0) {
+                demoted.put(one.backend(), elapsed);
                 return Optional.of(new Step.Demote(one.backend()));
             }
         }
@@ -351,15 +359,18 @@ public final class Succession {
         boolean mayStillWrite =
                 unfenced
                         || all.stream()
-                                .anyMatch(one -> one.backend() == wish.lost() && one.is(State.PRIMARY));
+                                .anyMatch(one ->
+                                        one.backend() == wish.lost() && one.is(State.PRIMARY));
         Predicate<Report> isSuperseded =
                 one ->
                         one.timeline() > 0
                                 && Timelines.relation(one, furthest) == Relation.ANCESTOR
                                 && (!mayStillWrite || one.backend() == wish.lost());
         return Stream.concat(
-                        all.stream().filter(one -> !standbys.contains(one) && !isSuperseded.test(one)),
-                        strays.stream().filter(one -> Lineage.of(one).continues(Lineage.of(furthest))))
+                        all.stream()
+                                .filter(one -> !standbys.contains(one) && !isSuperseded.test(one)),
+                        strays.stream()
+                                .filter(one -> Lineage.of(one).continues(Lineage.of(furthest))))
                 .toList();
     }
 

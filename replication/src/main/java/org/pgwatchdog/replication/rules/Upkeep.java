@@ -384,7 +384,8 @@ public final class Upkeep {
     }
 
     /// It may need log from the primary before it lets anybody in.
-    private Step starting(ClusterView view, Report own, Optional<Report> source, WalHistory history) {
+    private Step starting(
+            ClusterView view, Report own, Optional<Report> source, WalHistory history) {
         if (source.isPresent() && hasPassed(movedAt, AGAIN_MAX) && history.isGoneFor(own)) {
             return walMissing(view, source);
         }

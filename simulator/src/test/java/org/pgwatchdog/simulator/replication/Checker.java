@@ -261,6 +261,9 @@ final class Checker {
         int primary = world.cluster.primary();
         if (primary < 0 || !world.databases.get(primary).isPrimary()) {
             String reason = world.cluster.leader().orElseThrow().leader.vacancy;
+            if (reason.contains("have diverged") && haveDiverged()) {
+                return;
+            }
             if (reason.isEmpty()
                     || world.databases.stream().allMatch(one -> one.answers() && !isTwin(one))) {
                 throw new Complaint(NOT_WELL, "there is no primary: " + reason);
@@ -284,6 +287,16 @@ final class Checker {
                                 + trouble.code());
             }
         }
+    }
+
+    /// Whether two servers are on unrelated timelines, of which no client has used either.
+    private boolean haveDiverged() {
+        return world.databases.stream()
+                        .map(one -> one.branch)
+                        .filter(one -> !current.isOrFollows(one))
+                        .distinct()
+                        .count()
+                > 1;
     }
 
     /// Whether the timeline of its log has a number that was given twice.

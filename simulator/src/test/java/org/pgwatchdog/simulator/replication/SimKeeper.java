@@ -137,6 +137,7 @@ final class SimKeeper {
     private void tidySlots(ClusterView view, Report own) {
         if (view.inTouch()
                 && own.answers()
+                && !Slots.areStillNeeded(own, view)
                 && !database.slots.isEmpty()
                 && world.mutant != Mutant.KEEPS_ALL_SLOTS) {
             List<String> surplus = world.slots.surplus(own, Long.MAX_VALUE);
