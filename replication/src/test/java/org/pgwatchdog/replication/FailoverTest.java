@@ -29,15 +29,16 @@ class FailoverTest {
             Reply reply = trio.failOver(1);
 
             assertThat(reply.text())
-                    .isEqualTo(
-                            "backend 1 is promoted, on timeline 2; it got the last writes from backend 2");
+                    .startsWith(
+                            "backend 1 is promoted, on timeline 2; it got the last writes from backend 2; ")
+                    .endsWith(" bytes of the old primary's WAL had not reached any standby");
             trio.sql(1, "INSERT INTO written VALUES (3)");
             trio.paused = false;
             trio.awaitFollowing(2, 0);
             trio.until(
                     "the same rows",
                     () -> trio.rows(0).equals("1,3") && trio.rows(2).equals("1,3"));
-            assertThat(trio.events).contains("backend 0 is rewound");
+            assertThat(trio.events).anyMatch(event -> event.startsWith("backend 0 is rewound"));
             assertThat(trio.sql(1, "SELECT slot_name, active FROM pg_replication_slots ORDER BY 1"))
                     .isEqualTo("pgwatchdog_0 t\npgwatchdog_2 t");
             assertThat(trio.sh("cat log? d?/postgresql.auto.conf")).doesNotContain("secret");
@@ -75,8 +76,7 @@ class FailoverTest {
                     .contains("a committed row may be only on backend 2");
             assertThat(trio.leader().vacancy().orElseThrow()).contains("promote --force");
             assertThat(trio.report(1).state()).isEqualTo(Report.State.STANDBY);
-            // The old primary stays away for good.
-            trio.sh("mv d0/global/pg_control d0/global/lost");
+            trio.loseForGood(0);
             trio.paused = false;
             trio.start(2);
             trio.until(

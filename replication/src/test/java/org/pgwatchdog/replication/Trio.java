@@ -1,5 +1,8 @@
 package org.pgwatchdog.replication;
 
+import java.util.concurrent.atomic.AtomicReference;
+import org.pgwatchdog.replication.rules.FailoverLimits;
+import org.pgwatchdog.replication.rules.Forecast;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -48,6 +51,7 @@ final class Trio implements AutoCloseable {
 
     long slotLimit = 1L << 30;
     boolean autoCopy;
+    FailoverLimits limits = FailoverLimits.NONE;
 
     private final Path programs = programs();
     private final Path home = Files.createTempDirectory("pgwatchdog-trio");
@@ -63,6 +67,15 @@ final class Trio implements AutoCloseable {
                             .getUserPrincipalLookupService()
                             .lookupPrincipalByName("postgres"));
         }
+        try {
+            createAll(settings);
+        } catch (Exception | AssertionError e) {
+            close();
+            throw e;
+        }
+    }
+
+    private void createAll(String... settings) throws Exception {
         password("it's: a \\secret");
         for (int id : ALL) {
             create(id, settings);
@@ -167,7 +180,7 @@ final class Trio implements AutoCloseable {
     }
 
     void startNode(int id) {
-        Replication node = new Replication(plan(), Map.of(id, server(id)), new View(id));
+        Replication node = new Replication(plan(), limits, Map.of(id, server(id)), new View(id));
         nodes.put(id, node);
         node.start();
     }
@@ -209,6 +222,51 @@ final class Trio implements AutoCloseable {
     Trouble awaitTrouble(int id, Trouble.Code code) {
         until(code + " of backend " + id, () -> report(id).trouble().code() == code);
         return report(id).trouble();
+    }
+
+    Forecast forecast() {
+        return leader().forecast(ALL.stream().map(this::report).toList());
+    }
+
+    Trouble awaitWarning(int id, Trouble.Code code) {
+        AtomicReference<Trouble> found = new AtomicReference<>();
+        until(
+                code + " in the forecast for backend " + id,
+                () -> {
+                    forecast().warnings().stream()
+                            .filter(one -> one.backend() == id && one.trouble().code() == code)
+                            .forEach(one -> found.set(one.trouble()));
+                    return found.get() != null;
+                });
+        return found.get();
+    }
+
+    /// Waits until all servers have these rows.
+    void awaitRows(String expected) {
+        ALL.forEach(id -> until("rows " + expected + " on backend " + id, () -> report(id).answers() && rows(id).equals(expected)));
+    }
+
+    /// Keeps a stopped server from coming back, as if its host were lost.
+    void loseForGood(int id) throws Exception {
+        sh("mv d%1$d/global/pg_control d%1$d/global/lost".formatted(id));
+    }
+
+    /// Leaves a session running this statement, which must end in `pg_sleep`.
+    void sleepIn(int id, String statement) throws Exception {
+        Files.writeString(home.resolve("sleep.sql"), statement);
+        sh("psql -h \"$PWD\" -p %d -f sleep.sql postgres >/dev/null 2>&1 &".formatted(ports.get(id)));
+        until(
+                "the session",
+                () -> sql(id, "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'").equals("1"));
+    }
+
+    /// Writes a checkpoint while a transaction has more subtransactions than a snapshot can list.
+    void openSubtransactions(int id) throws Exception {
+        sleepIn(
+                id,
+                "DO $$ BEGIN FOR i IN 1..100 LOOP BEGIN INSERT INTO written VALUES (-i);"
+                        + " EXCEPTION WHEN unique_violation THEN NULL; END; END LOOP; PERFORM pg_sleep(600); END $$");
+        sql(id, "SELECT txid_current(); CHECKPOINT");
     }
 
     void until(String what, Callable<Boolean> condition) {

@@ -50,6 +50,15 @@ final class Reports {
                 Trouble.NONE);
     }
 
+    /// The same server on a timeline that branched off from this one at that LSN.
+    static Report after(int timeline, long switchPoint, Report report) {
+        return report.with(report.details().withHistory(List.of(new WalPosition(timeline, switchPoint))));
+    }
+
+    static Report flagged(Details.Flag flag, Report report) {
+        return report.with(report.details().with(flag));
+    }
+
     static Report synchronous(String names, Report report) {
         return with(report, names, List.of());
     }

@@ -3,6 +3,7 @@ package org.pgwatchdog.replication.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.pgwatchdog.replication.rules.Reports.cutOff;
 import static org.pgwatchdog.replication.rules.Reports.down;
+import static org.pgwatchdog.replication.rules.Reports.flagged;
 import static org.pgwatchdog.replication.rules.Reports.primary;
 import static org.pgwatchdog.replication.rules.Reports.silent;
 import static org.pgwatchdog.replication.rules.Reports.streaming;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Trouble.Code;
 import org.pgwatchdog.replication.rules.Upkeep.Step;
@@ -202,6 +204,63 @@ final class UpkeepTest {
         during(20, waiting(1, 2, 190, 0));
         assertThat(upkeep.trouble().code()).isEqualTo(Code.NOT_STREAMING);
         assertThat(upkeep.order()).isEqualTo(Upkeep.Order.NONE);
+    }
+
+    @Test
+    void aFormerPrimaryIsComparedByItsFilesBeforeItFollows() {
+        assertThat(during(5, flagged(Flag.ISOLATED, down(1, State.CRASHED_PRIMARY, 1, 101)))).containsExactly(Step.REWIND);
+        assertThat(during(5, flagged(Flag.ISOLATED, down(1, State.STARTING, 1, 101)))).containsExactly(Step.REWIND);
+        assertThat(during(5, flagged(Flag.ISOLATED, down(1, State.STARTING, 1, 100)))).containsExactly(Step.FOLLOW);
+    }
+
+    @Test
+    void aDivergedStandbyThatDoesNotStartIsRewound() {
+        Report crashed = down(1, State.CRASHED_STANDBY, 1, 150);
+        assertThat(during(2, crashed)).containsExactly(Step.START);
+        upkeep.ended(now, Step.START, new Trouble(Code.START_FAILED, "not a child", ""));
+        assertThat(during(5, crashed)).containsExactly(Step.REWIND);
+    }
+
+    @Test
+    void aStrayTimelineStaysKnownWhenThePrimaryFails() {
+        Details history3 = Details.NONE.withHistory(List.of(new WalPosition(1, 100), new WalPosition(2, 150)));
+        Report stray = waiting(1, 3, 160, 0).with(history3);
+        assertThat(during(15, stray)).isEmpty();
+        source = silent(0);
+        during(5, stray);
+        assertThat(upkeep.trouble().code()).isEqualTo(Code.AHEAD_OF_PRIMARY);
+    }
+
+    @Test
+    void aStandbyThatWasCopiedIsAttachedHoweverLongItHadBeenWell() {
+        view = view(0, 0, 1);
+        assertThat(during(100, WELL)).isEmpty();
+        upkeep.ordered(now, Upkeep.Order.COPY);
+        assertThat(during(1, WELL)).containsExactly(Step.DETACH);
+        view = view(0, 0);
+        assertThat(during(1, WELL)).containsExactly(Step.COPY);
+        upkeep.ended(now, Step.COPY, Trouble.NONE);
+        assertThat(during(2, WELL)).containsExactly(Step.ATTACH);
+    }
+
+    @Test
+    void aStandbyWithAKnownProblemIsNotAttached() {
+        assertThat(during(5, WELL.with(new Trouble(Code.DISK_FULL, "full", "")))).isEmpty();
+        assertThat(during(5, WELL.with(Details.NONE.with(new Trouble(Code.REPLAY_PAUSED, "paused", ""))))).isEmpty();
+        assertThat(upkeep.trouble().code()).isEqualTo(Code.REPLAY_PAUSED);
+    }
+
+    @Test
+    void aPrimaryThatCannotWriteWalIsReportedAndThenTerminated() {
+        upkeep = new Upkeep(1, new Upkeep.Means("s1", true, false), new FailoverLimits(-1, Duration.ofSeconds(30)));
+        view = view(1, 0, 1);
+        for (int lsn = 200; lsn < 300; lsn++) {
+            assertThat(during(1, flagged(Flag.WRITING_WAL, primary(1, 2, lsn)))).isEmpty();
+        }
+        Report stalled = flagged(Flag.WRITING_WAL, primary(1, 2, 300));
+        assertThat(during(30, stalled)).isEmpty();
+        assertThat(upkeep.trouble().code()).isEqualTo(Code.WAL_STALLED);
+        assertThat(during(1, stalled)).containsExactly(Step.TERMINATE);
     }
 
     @Test
