@@ -1,0 +1,100 @@
+package org.pgwatchdog.database;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+import org.pgwatchdog.command.CommandOutcome;
+
+/// Replays all WAL of a stopped server in single-user mode and ends it with a shutdown checkpoint. Blocks.
+///
+/// `pg_rewind` takes the end of the target's WAL from `pg_control`, and before PostgreSQL 16 it takes the target's timeline
+/// from the last checkpoint. Both can be outdated even after a clean shutdown of a standby: the standby may not have
+/// replayed everything, or there may have been no checkpoint since a promotion.
+record CrashRecovery(DataDirectory data) {
+    private static final Duration LIMIT = Duration.ofDays(1);
+    private static final Duration READING_LIMIT = Duration.ofSeconds(10);
+
+    /// `DB_SHUTDOWNED`: the last WAL record is the checkpoint that `pg_control` names.
+    private static final int SHUT_DOWN_AS_PRIMARY = 1;
+
+    private static final Pattern LOGS_HINTS = Pattern.compile("wal_log_hints setting: *on");
+
+    /// Whether the server has WAL that is not in the history of the primary. Only such a server may be recovered: any other
+    /// would write its checkpoint where the primary has different records, and `pg_rewind` would not notice that.
+    ///
+    /// @param ancestors the history of the primary's timeline
+    boolean hasDiverged(long primaryTimeline, List<WalPosition> ancestors) throws IOException {
+        long timeline = PostgresPrograms.of(data).position().timeline();
+        if (timeline == primaryTimeline) {
+            return false;
+        }
+        List<WalPosition> own = TimelineHistory.read(data, timeline);
+        boolean isAncestor =
+                ancestors.size() > own.size()
+                        && ancestors.subList(0, own.size()).equals(own)
+                        && ancestors.get(own.size()).timeline() == timeline;
+        return !isAncestor
+                || new WalFiles(data).end(timeline).orElse(0) > ancestors.get(own.size()).offset();
+    }
+
+    /// Does nothing if the server runs, or if it was shut down cleanly as a primary.
+    void complete() throws IOException {
+        if (data.runs() || data.control().state() == SHUT_DOWN_AS_PRIMARY) {
+            return;
+        }
+        PostgresPrograms programs = PostgresPrograms.of(data);
+        checkConsistency(programs.position());
+        List<String> words = arguments(programs);
+        try {
+            // Single-user mode refuses standby.signal, and with recovery.signal it would promote.
+            Files.deleteIfExists(data.path().resolve("recovery.signal"));
+            Files.deleteIfExists(data.path().resolve("standby.signal"));
+            CommandOutcome outcome = programs.attempt("postgres", words, "", LIMIT);
+            if (!outcome.succeeded()) {
+                throw RewindRefusal.temporary(
+                        "crash recovery in single-user mode failed: "
+                                + PostgresPrograms.complaint(outcome),
+                        "");
+            }
+        } finally {
+            data.markStandby();
+        }
+    }
+
+    /// Crash recovery would declare the files consistent even if they have changes for which there is no WAL here.
+    private void checkConsistency(WalPosition needed) throws IOException {
+        if (Files.exists(data.path().resolve("backup_label"))) {
+            throw RewindRefusal.temporary(
+                    "its data directory has a backup_label, so it must start as a standby first",
+                    "");
+        }
+        OptionalLong end = new WalFiles(data).end(needed.timeline());
+        if (end.orElse(0) < needed.offset()) {
+            throw RewindRefusal.permanent(
+                    "its WAL ends before " + needed + ", which it needs to become consistent", "");
+        }
+    }
+
+    private List<String> arguments(PostgresPrograms programs) throws IOException {
+        String control =
+                programs.run(
+                        "pg_controldata", List.of("-D", data.path().toString()), "", READING_LIMIT);
+        List<String> settings =
+                List.of(
+                        // The checkpoints must not remove any segment or its archive status.
+                        (data.version() < 13 ? "wal_keep_segments=" : "wal_keep_size=")
+                                + Integer.MAX_VALUE,
+                        "archive_mode=off",
+                        // pg_control must go on saying how the existing WAL was written.
+                        "wal_log_hints=" + LOGS_HINTS.matcher(control).find(),
+                        "log_destination=stderr",
+                        "lc_messages=C");
+        List<String> words = new ServerSettings(data).withOptions("--single");
+        settings.forEach(setting -> words.addAll(List.of("-c", setting)));
+        words.add("template1");
+        return words;
+    }
+}

@@ -1,0 +1,74 @@
+package org.pgwatchdog.database;
+
+import java.io.IOException;
+import java.io.Serial;
+import java.util.regex.Pattern;
+import org.pgwatchdog.command.CommandOutcome;
+
+/// A rewind was not begun, so the database is intact.
+public final class RewindRefusal extends IOException {
+    @Serial private static final long serialVersionUID = 1L;
+
+    private static final Pattern UNUSABLE_TARGET =
+            Pattern.compile(
+                    "are from different systems|not compatible with this version"
+                            + "|could not find common ancestor|record type is not recognized"
+                            + "|could not find previous WAL record|could not read WAL record"
+                            + "|\\.history\" for reading: No such file");
+
+    /// An error of the operating system, which `pg_rewind` follows with a message about the WAL record.
+    private static final Pattern UNREADABLE_FILE =
+            Pattern.compile(
+                    "could not (open|read|seek in) file \"[^\"]*\": (?!No such file|read )");
+
+    private static final Pattern NO_CONNECTION_SLOT =
+            Pattern.compile("too many clients|remaining connection slots");
+
+    private final boolean permanent;
+    private final String remedy;
+
+    private RewindRefusal(String cause, boolean permanent, String remedy) {
+        super(cause);
+        this.permanent = permanent;
+        this.remedy = remedy;
+    }
+
+    static RewindRefusal permanent(String cause, String remedy) {
+        return new RewindRefusal(cause, true, remedy);
+    }
+
+    static RewindRefusal temporary(String cause, String remedy) {
+        return new RewindRefusal(cause, false, remedy);
+    }
+
+    /// Classifies a failure of `pg_rewind` by its output. An unknown cause counts as temporary.
+    static RewindRefusal of(CommandOutcome outcome) {
+        String cause = "pg_rewind failed: " + PostgresPrograms.complaint(outcome);
+        String printed = outcome.printed();
+        if (printed.contains("wal_log_hints")) {
+            return permanent(cause, "set wal_log_hints = on on all servers for future rewinds");
+        }
+        if (printed.contains("full_page_writes must be")) {
+            return permanent(cause, "set full_page_writes = on on all servers");
+        }
+        if (NO_CONNECTION_SLOT.matcher(printed).find()) {
+            return temporary(cause, "close connections to the primary, or raise max_connections");
+        }
+        if (printed.contains("permission denied for function")) {
+            return temporary(cause, "run pgwatchdog doctor on the primary's host");
+        }
+        return UNUSABLE_TARGET.matcher(printed).find() && !UNREADABLE_FILE.matcher(printed).find()
+                ? permanent(cause, "")
+                : temporary(cause, "");
+    }
+
+    /// Whether another attempt would fail in the same way.
+    public boolean isPermanent() {
+        return permanent;
+    }
+
+    /// What an operator can change; empty if nothing is known.
+    public String remedy() {
+        return remedy;
+    }
+}
