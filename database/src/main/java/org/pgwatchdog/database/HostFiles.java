@@ -2,63 +2,43 @@ package org.pgwatchdog.database;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// The files in a data directory that belong to this host and not to the database: its configuration, certificates and
-/// the options of its last start. `pg_rewind` and `pg_basebackup` bring those of the source instead.
+/// The files in a data directory that belong to this host and not to the database: its configuration, certificates, server
+/// logs and whatever else PostgreSQL does not store there itself. `pg_rewind` and `pg_basebackup` bring those of the source
+/// instead.
 final class HostFiles {
     /// PostgreSQL reads it last, so it overrides what scripts have written elsewhere.
     static final String AUTO = "postgresql.auto.conf";
 
-    private static final String OWN = "{*.conf,*.crt,*.key,postmaster.opts}";
+    /// The entries at the top of a data directory that belong to the database, in PostgreSQL 12 to 18.
+    private static final Pattern DATABASE =
+            Pattern.compile(
+                    "PG_VERSION|base|global|pg_(commit_ts|dynshmem|logical|multixact|notify|replslot"
+                            + "|serial|snapshots|stat|stat_tmp|subtrans|tblspc|twophase|wal|xact)"
+                            + "|(backup_label|tablespace_map)(\\.old)?|backup_manifest"
+                            + "|(standby|recovery)\\.signal|promote|postmaster\\.pid");
+
     private static final String PASSWORDS = "pgwatchdog.pgpass";
     private static final Pattern UPSTREAM =
             Pattern.compile(
                     "\\s*primary_(conninfo|slot_name)\\b.*",
                     Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
-    private final Map<String, byte[]> files = new TreeMap<>();
-    private final Map<String, Path> links = new TreeMap<>();
-
     private HostFiles() {}
 
-    /// Reads them.
-    static HostFiles of(Path directory) throws IOException {
-        HostFiles kept = new HostFiles();
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, OWN)) {
-            for (Path file : found) {
-                String name = String.valueOf(file.getFileName());
-                if (Files.isSymbolicLink(file)) {
-                    kept.links.put(name, Files.readSymbolicLink(file));
-                } else if (Files.isRegularFile(file)) {
-                    kept.files.put(name, Files.readAllBytes(file));
-                }
-            }
-        }
-        return kept;
+    /// The entries at the top of a data directory that belong to the host.
+    static List<Path> in(Path directory) throws IOException {
+        return Disk.list(directory).stream().filter(entry -> !isDatabase(entry)).toList();
     }
 
-    /// Leaves one of them to the source.
-    HostFiles without(String name) {
-        files.remove(name);
-        return this;
-    }
-
-    /// Writes them into a data directory.
-    void putInto(Path directory) throws IOException {
-        for (Map.Entry<String, byte[]> file : files.entrySet()) {
-            Disk.replace(directory, file.getKey(), file.getValue());
-        }
-        for (Map.Entry<String, Path> link : links.entrySet()) {
-            Files.deleteIfExists(directory.resolve(link.getKey()));
-            Files.createSymbolicLink(directory.resolve(link.getKey()), link.getValue());
-        }
+    /// Whether an entry at the top of a data directory belongs to the database.
+    static boolean isDatabase(Path entry) {
+        return DATABASE.matcher(Disk.name(entry)).matches();
     }
 
     /// The `primary_conninfo` that [#write] gives the server in this data directory.

@@ -2,73 +2,224 @@ package org.pgwatchdog.database;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.pgwatchdog.command.CommandLimits;
 import org.pgwatchdog.command.CommandOutcome;
 
-/// Takes from a stopped server what its primary never got (`pg_rewind`). Blocks.
+/// Removes from a stopped server the changes that its primary never received (`pg_rewind`). Blocks.
 ///
 /// @param unfinished exists while the files are neither the old database nor the new one
 record Rewind(DataDirectory data, Path unfinished) {
-    /// It copies all that has changed since the two went apart. A source that vanishes ends it sooner.
+    /// `pg_rewind` copies everything that has changed since the divergence. A source that vanishes ends it sooner.
     private static final Duration LIMIT = Duration.ofDays(1);
 
+    private static final Duration QUERY_LIMIT = Duration.ofSeconds(10);
     private static final String PROGRAM = "pg_rewind";
 
-    /// What it prints before it changes the first file, in PostgreSQL 12 to 18.
-    private static final String BEGINNING = "rewinding from last common checkpoint";
+    /// With `--progress`, PostgreSQL 12 to 18 print this immediately before the first change.
+    private static final String BEGINNING = "need to copy";
 
-    /// Does all that a rewind does, but changes no file.
+    private static final String NOT_REQUIRED = "no rewind required";
+    private static final Pattern DIVERGENCE =
+            Pattern.compile("diverged at WAL location ([0-9A-F]+)/([0-9A-F]+) on timeline (\\d+)");
+    private static final Pattern MISSING_SEGMENT =
+            Pattern.compile("could not open file \"[^\"]*/pg_wal/([0-9A-F]{24})\": No such file");
+
+    /// Errors that a host file can cause, for example a symbolic link: the source shows its own links as regular files.
+    private static final Pattern FILE_CONFLICT =
+            Pattern.compile(
+                    "is of different type|is not a (regular file|directory|symbolic link)"
+                            + "|could not (open directory|stat file) \"/");
+
+    /// Runs the dry run of `pg_rewind`, which changes no file.
     ///
     /// @throws IOException saying why `pg_rewind` would refuse
     void rehearse(Upstream source) throws IOException {
-        CommandOutcome outcome = run(PostgresPrograms.of(data), source, List.of("--dry-run"));
-        String _ = PostgresPrograms.printed(PROGRAM, outcome);
+        CommandOutcome outcome = dryRun(source);
+        if (!outcome.succeeded()) {
+            throw RewindRefusal.of(outcome);
+        }
     }
 
-    /// A rewind that is refused leaves the database as it was: its source may have failed, or somebody may have started it.
+    /// All steps at once, for a caller that knows that the server has diverged.
     ///
     /// @param source the primary, as `pg_rewind` logs in there
     /// @param upstream the same as a standby does
     void carryOut(Upstream source, Upstream upstream) throws IOException {
-        HostFiles own = HostFiles.of(data.path());
-        PostgresPrograms programs = PostgresPrograms.of(data);
-        boolean wasWhole = !Files.exists(unfinished);
-        Disk.note(unfinished, data.path().toRealPath() + "\n");
-        CommandOutcome outcome;
-        try {
-            outcome = run(programs, source, List.of());
-        } finally {
-            own.putInto(data.path());
+        checkFiles();
+        if (!data.control().isShutDown()) {
+            new CrashRecovery(data).complete();
+        }
+        Optional<DivergedWal> kept = prepare(source);
+        if (kept.isPresent()) {
+            execute(kept.get(), source, upstream);
+        } else {
             data.markStandby();
+            boolean _ = HostFiles.write(data, data.path(), upstream);
         }
-        if (wasWhole && isRefusal(outcome)) {
-            Files.delete(unfinished);
-        }
-        String _ = PostgresPrograms.printed(PROGRAM, outcome);
-        if (outcome.printed().contains(BEGINNING) && data.runs()) {
-            throw new IOException("PostgreSQL was started while pg_rewind changed its files");
-        }
-        boolean _ = HostFiles.write(data, data.path(), upstream);
-        Files.delete(unfinished);
     }
 
-    /// Whether it has failed before its first change, by output that is whole.
-    private static boolean isRefusal(CommandOutcome outcome) {
+    /// Checks that the files are intact and that crash recovery and `pg_rewind` can write them.
+    void checkFiles() throws IOException {
+        if (Files.exists(unfinished)) {
+            throw RewindRefusal.permanent("an earlier run of pg_rewind has not finished", "");
+        }
+        if (!data.runs()) {
+            new FileAccess(data.path().toRealPath()).makeDatabaseWritable();
+        }
+    }
+
+    /// Checks that `pg_rewind` can succeed, and saves the WAL that it would remove. The database stays intact.
+    ///
+    /// @return empty if `pg_rewind` finds nothing to rewind
+    Optional<DivergedWal> prepare(Upstream source) throws IOException {
+        String printed = dryRunWithArchive(source);
+        if (printed.contains(NOT_REQUIRED)) {
+            return Optional.empty();
+        }
+        Matcher found = DIVERGENCE.matcher(printed);
+        if (!found.find()) {
+            throw new IOException("pg_rewind has not said where the servers diverged");
+        }
+        for (Path location : newTablespaces(source)) {
+            new FileAccess(data.path().toRealPath()).checkNewTablespace(location);
+        }
+        long lsn = (Long.parseLong(found.group(1), 16) << 32) + Long.parseLong(found.group(2), 16);
+        WalPosition divergence = new WalPosition(Long.parseLong(found.group(3)), lsn);
+        Path stateDirectory = Objects.requireNonNull(unfinished.getParent());
+        return Optional.of(DivergedWal.keep(data, divergence, stateDirectory));
+    }
+
+    /// Changes the files. The database stays intact if `pg_rewind` refuses, for example because the source has failed.
+    void execute(DivergedWal kept, Upstream source, Upstream upstream) throws IOException {
+        CommandOutcome outcome = runWithoutHostFiles(source, "--progress");
+        if (hasChangedNothing(outcome)) {
+            markFinished();
+            throw outcome.succeeded()
+                    ? RewindRefusal.temporary("the primary has changed since the dry run", "")
+                    : RewindRefusal.of(outcome);
+        }
+        kept.seal();
+        String _ = PostgresPrograms.printed(PROGRAM, outcome);
+        if (data.runs()) {
+            throw new IOException("PostgreSQL was started while pg_rewind changed its files");
+        }
+        kept.returnCommonSegments(data);
+        new StartOverrides(data).removeAll();
+        boolean _ = HostFiles.write(data, data.path(), upstream);
+        markFinished();
+    }
+
+    /// Repeats the dry run as long as it asks for segments that the archive has.
+    private String dryRunWithArchive(Upstream source) throws IOException {
+        RestoredWal archive = new RestoredWal(data);
+        String fetched = "";
+        while (true) {
+            CommandOutcome outcome = dryRun(source);
+            if (outcome.succeeded()) {
+                return outcome.printed();
+            }
+            Matcher missing = MISSING_SEGMENT.matcher(outcome.printed());
+            if (!missing.find() || missing.group(1).equals(fetched)) {
+                throw RewindRefusal.of(outcome);
+            }
+            fetched = missing.group(1);
+            archive.fetch(fetched);
+        }
+    }
+
+    /// The host's files stay in place if possible, so that a crash during the dry run leaves a server that can start.
+    private CommandOutcome dryRun(Upstream source) throws IOException {
+        CommandOutcome outcome = run(PostgresPrograms.of(data), source, "--dry-run");
+        if (!outcome.succeeded()
+                && FILE_CONFLICT.matcher(outcome.printed()).find()
+                && !Files.exists(unfinished)) {
+            outcome = runWithoutHostFiles(source, "--dry-run");
+            markFinished();
+        }
+        return outcome;
+    }
+
+    /// Leaves the rewind marked as unfinished if `pg_rewind` has run.
+    private CommandOutcome runWithoutHostFiles(Upstream source, String option) throws IOException {
+        PostgresPrograms programs = PostgresPrograms.of(data);
+        HostFileShelter shelter = shelter();
+        if (shelter.exists()) {
+            throw RewindRefusal.temporary(
+                    "an interrupted rewind has left this host's files in " + shelter.directory(),
+                    "move those that you need into the data directory, and remove that directory");
+        }
+        if (data.runs()) {
+            throw RewindRefusal.temporary("PostgreSQL has been started meanwhile", "");
+        }
+        Disk.note(unfinished, data.path().toRealPath() + "\n");
+        try {
+            shelter.moveIn();
+        } catch (IOException e) {
+            shelter.moveBack();
+            markFinished();
+            throw e;
+        }
+        try {
+            return run(programs, source, option);
+        } finally {
+            data.markStandby();
+            shelter.moveBack();
+        }
+    }
+
+    private HostFileShelter shelter() throws IOException {
+        return HostFileShelter.of(data.path().toRealPath(), unfinished);
+    }
+
+    private void markFinished() throws IOException {
+        Files.delete(unfinished);
+        Disk.sync(Objects.requireNonNull(unfinished.getParent()));
+    }
+
+    /// The directories of the tablespaces that the source has and this server has not.
+    private List<Path> newTablespaces(Upstream source) throws IOException {
+        PostgresPrograms programs = PostgresPrograms.of(data);
+        if (!programs.has("psql")) {
+            return List.of();
+        }
+        String query = "SELECT oid, pg_tablespace_location(oid) FROM pg_tablespace";
+        List<String> words = List.of("-XAtw", "-d", source.conninfo(), "-c", query);
+        Path links = data.path().resolve("pg_tblspc");
+        return programs.run("psql", words, source.password(), QUERY_LIMIT)
+                .lines()
+                .filter(line -> line.matches("\\d+\\|/.*"))
+                .map(line -> line.split("\\|", 2))
+                .filter(row -> !Files.exists(links.resolve(row[0]), LinkOption.NOFOLLOW_LINKS))
+                .map(row -> Path.of(row[1]))
+                .toList();
+    }
+
+    /// Whether the complete output shows that `pg_rewind` has ended before its first change.
+    private static boolean hasChangedNothing(CommandOutcome outcome) {
         return outcome instanceof CommandOutcome.NotStarted
                 || (outcome instanceof CommandOutcome.Exited(int code, String output)
-                        && code == 1
+                        && (code == 1 || (code == 0 && output.contains(NOT_REQUIRED)))
                         && !output.isBlank()
                         && output.length() < CommandLimits.OUTPUT_BYTES_MAX / 4
                         && !output.contains(BEGINNING));
     }
 
-    private CommandOutcome run(PostgresPrograms programs, Upstream source, List<String> options)
+    private CommandOutcome run(PostgresPrograms programs, Upstream source, String option)
             throws IOException {
-        List<String> words = new ArrayList<>(options);
+        List<String> words = new ArrayList<>(List.of(option));
+        if (data.version() >= 13) {
+            // Its own crash recovery would remove WAL that it needs afterwards.
+            words.add("--no-ensure-shutdown");
+        }
         words.addAll(List.of("-D", data.path().toString(), "--source-server=" + source.conninfo()));
         return programs.attempt(PROGRAM, words, source.password(), LIMIT);
     }

@@ -1,9 +1,13 @@
 package org.pgwatchdog.replication;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.pgwatchdog.database.DivergedWal;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.database.RewindRefusal;
+import org.pgwatchdog.database.Rewinder;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.Repairs.Basis;
 import org.pgwatchdog.replication.rules.Report;
@@ -17,6 +21,9 @@ final class Rebuild {
     private final Cluster cluster;
     private final int backend;
     private volatile boolean fetching;
+
+    /// The primary's timeline if the last attempt found nothing to rewind, otherwise zero.
+    private long foundNothingOn;
 
     Rebuild(Repairs repairs, Database database, Databases databases, Cluster cluster) {
         this.repairs = repairs;
@@ -43,7 +50,6 @@ final class Rebuild {
                         "",
                         upstream.password());
         Reply _ = databases.send(Order.of(Order.Kind.CHECKPOINT, primary)).orThrow();
-        LocalServer server = database.server();
         repairs.unlessOutdated(
                 basis,
                 () -> {
@@ -54,44 +60,89 @@ final class Rebuild {
                                     + " never got: rewinding it from "
                                     + basis.own().position());
                     try {
-                        database.repair(() -> {
-                            server.stop();
-                            rewindStopped(basis, source, upstream);
-                        });
-                    } finally {
-                        if (!server.isHalfRewound()) {
-                            repairs.start(false);
-                        }
+                        database.repair(() -> stopAndRewind(basis, source, upstream));
+                    } catch (StepFailure e) {
+                        startAfterFailure();
+                        throw e;
                     }
+                    repairs.start(false);
                     repairs.tell(false, "is rewound");
                 });
     }
 
-    private void rewindStopped(Basis basis, Upstream source, Upstream upstream) throws StepFailure {
+    /// Starts the server if its files are intact. The failure of the step remains the trouble that is reported.
+    private void startAfterFailure() {
         try {
-            database.server().rehearseRewind(source);
-        } catch (IOException e) {
-            // It is not refused for good if the primary has failed, or somebody has started it.
-            throw isStillPrimary(basis) && !database.server().runs()
-                    ? new StepFailure(
-                            Trouble.needsCopy(
-                                    Trouble.Code.REWIND_REFUSED,
-                                    backend,
-                                    "it has writes that the primary never got, and is left as it is: "
-                                            + e.getMessage()))
-                    : StepFailure.of(e);
-        }
-        if (!isStillPrimary(basis)) {
-            throw StepFailure.of("it is not rewound, because the primary no longer answers");
-        }
-        try {
-            database.server().rewind(source, upstream);
-        } catch (IOException e) {
-            if (database.server().isHalfRewound()) {
-                repairs.tell(true, "is unusable: " + e.getMessage());
+            if (!database.server().isHalfRewound()) {
+                repairs.start(false);
             }
-            throw StepFailure.of(e);
+        } catch (StepFailure e) {
+            repairs.tell(true, "is left stopped: " + e.trouble().cause());
         }
+    }
+
+    private void stopAndRewind(Basis basis, Upstream source, Upstream upstream) throws StepFailure {
+        LocalServer server = database.server();
+        Rewinder rewinder = new Rewinder(server);
+        try {
+            server.stop();
+            DivergedWal kept =
+                    rewinder.prepare(source, basis.primary().timeline(), basis.history().ends())
+                            .orElseThrow(() -> nothingToRewind(basis));
+            foundNothingOn = 0;
+            if (!isStillPrimary(basis)) {
+                throw StepFailure.of("it is not rewound, because the primary no longer answers");
+            }
+            repairs.tell(true, describe(kept));
+            rewinder.execute(kept, source, upstream);
+        } catch (IOException e) {
+            if (server.isHalfRewound()) {
+                repairs.tell(true, "is unusable: " + e.getMessage());
+                throw StepFailure.of(e);
+            }
+            throw failure(basis, e);
+        }
+    }
+
+    private static String describe(DivergedWal kept) {
+        return "has %d kB of WAL after %s that the rewind discards; a copy is in %s (%d MB)"
+                .formatted(
+                        Math.ceilDiv(kept.divergedBytes(), 1 << 10),
+                        kept.divergence(),
+                        kept.directory(),
+                        kept.fileBytes() >> 20);
+    }
+
+    /// The first time, `pg_control` may have been outdated, which the following start and shutdown correct.
+    private StepFailure nothingToRewind(Basis basis) {
+        boolean again = foundNothingOn == basis.primary().timeline();
+        foundNothingOn = basis.primary().timeline();
+        String cause = "it seems to have diverged, but pg_rewind finds nothing to rewind";
+        return again && isStillPrimary(basis)
+                ? new StepFailure(Trouble.needsCopy(Trouble.Code.REWIND_REFUSED, backend, cause))
+                : StepFailure.of(cause);
+    }
+
+    private StepFailure failure(Basis basis, IOException e) throws StepFailure {
+        if (!(e instanceof RewindRefusal refusal)) {
+            // The message of such an exception may be only a file name.
+            String cause = e instanceof FileSystemException ? e.toString() : e.getMessage();
+            return StepFailure.of("it is not rewound yet: " + cause);
+        }
+        String remedy = refusal.remedy().isEmpty() ? "" : refusal.remedy() + "; ";
+        String copy = "copy it anew: pgwatchdog database copy " + backend;
+        // No refusal is final if the primary has changed or the server was started meanwhile.
+        if (refusal.isPermanent() && isStillPrimary(basis) && !database.server().runs()) {
+            return new StepFailure(
+                    Trouble.Code.REWIND_REFUSED,
+                    "it has writes that the primary never got, and is left as it is: "
+                            + e.getMessage(),
+                    remedy + copy);
+        }
+        return new StepFailure(
+                Trouble.Code.STEP_FAILED,
+                "it is not rewound yet: " + e.getMessage(),
+                remedy + "the rewind is tried again; if it keeps failing, " + copy);
     }
 
     private boolean isStillPrimary(Basis basis) {
@@ -112,6 +163,7 @@ final class Rebuild {
                     repairs.tell(
                             false,
                             "gets a new copy of backend " + primary + ", " + (bytes >> 20) + " MB");
+                    boolean wasRunning = server.runs();
                     fetching = true;
                     try {
                         database.repair(() -> {
@@ -131,6 +183,9 @@ final class Rebuild {
                                                     .orElse(""));
                         });
                     } catch (IOException e) {
+                        if (wasRunning) {
+                            startAfterFailure();
+                        }
                         throw new StepFailure(
                                 Trouble.Code.COPY_FAILED,
                                 "the copy failed, and its files are as they were: "

@@ -1,0 +1,37 @@
+package org.pgwatchdog.database;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/// A standby goes on confirming commits while its replacement is being copied. The replacement must have that WAL, too,
+/// because the primary may fail before it has sent the WAL again.
+final class ConfirmedWal {
+    private ConfirmedWal() {}
+
+    /// Copies the segments that the stopped standby has beyond the end of the base backup. Copies nothing unless both have
+    /// an identical segment, which proves that the standby has followed the source of the backup.
+    static void carryOver(DataDirectory standby, DataDirectory backup) throws IOException {
+        if (!Files.isReadable(standby.path().resolve("pg_wal"))) {
+            return;
+        }
+        int timeline = Timeline.newest(backup.path());
+        WalFiles received = new WalFiles(standby);
+        if (received.end(timeline).orElse(0) <= new WalFiles(backup).end(timeline).orElse(0)) {
+            return;
+        }
+        Path wal = backup.path().resolve("pg_wal");
+        List<WalFiles.Segment> segments = received.segments(timeline);
+        for (int common = 0; common < segments.size(); common++) {
+            Path file = segments.get(common).file();
+            Path counterpart = wal.resolve(Disk.name(file));
+            if (Files.exists(counterpart) && Files.mismatch(file, counterpart) < 0) {
+                for (WalFiles.Segment later : segments.subList(0, common)) {
+                    Disk.copy(later.file(), wal.resolve(Disk.name(later.file())));
+                }
+                return;
+            }
+        }
+    }
+}

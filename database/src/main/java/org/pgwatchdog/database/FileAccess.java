@@ -1,0 +1,118 @@
+package org.pgwatchdog.database;
+
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.List;
+
+/// Finds files whose permissions would stop a rewind or a base backup half way. The dry run of `pg_rewind` does not find
+/// them, because it opens no file for writing.
+final class FileAccess {
+    private final Path data;
+    private final PosixFileAttributes server;
+
+    /// @param data the real path of the data directory
+    FileAccess(Path data) throws IOException {
+        this.data = data;
+        this.server = Disk.attributes(data);
+    }
+
+    /// Makes the database's files writable for their owner, including those in tablespaces and behind a link `pg_wal`.
+    ///
+    /// @throws RewindRefusal naming a file that stays unwritable
+    void makeDatabaseWritable() throws IOException {
+        for (Path entry : Disk.list(data)) {
+            if (HostFiles.isDatabase(entry)) {
+                makeWritable(entry);
+            }
+        }
+    }
+
+    private void makeWritable(Path file) throws IOException {
+        PosixFileAttributes found = Disk.attributes(file);
+        if (found.isSymbolicLink()) {
+            // These are the only links that pg_rewind follows.
+            if (file.equals(data.resolve("pg_wal"))
+                    || data.resolve("pg_tblspc").equals(file.getParent())) {
+                makeWritable(file.toRealPath());
+            }
+            return;
+        }
+        boolean owned = found.owner().equals(server.owner());
+        if (owned) {
+            Disk.permit(file, found.isDirectory() ? "rwx------" : "rw-------");
+        }
+        if (!(owned || isShared(found)) || !Files.isWritable(file)) {
+            throw refusal(file, "cannot be written by " + server.owner().getName());
+        }
+        if (found.isDirectory()) {
+            for (Path entry : Disk.list(file)) {
+                makeWritable(entry);
+            }
+        }
+    }
+
+    /// The mode decides, because this process may be root's while `pg_rewind` never is.
+    private boolean isShared(PosixFileAttributes file) {
+        return file.permissions()
+                .contains(
+                        file.group().equals(server.group())
+                                ? PosixFilePermission.GROUP_WRITE
+                                : PosixFilePermission.OTHERS_WRITE);
+    }
+
+    /// Checks the directory of a tablespace that only the source has. `pg_rewind` links to it without looking at it.
+    void checkNewTablespace(Path location) throws IOException {
+        if (!Files.isDirectory(location)
+                || !Files.getOwner(location).equals(server.owner())
+                || !Files.isWritable(location)
+                || !Disk.list(location).isEmpty()) {
+            throw RewindRefusal.temporary(
+                    "the primary has a new tablespace in " + location,
+                    "make that an empty directory of "
+                            + server.owner().getName()
+                            + " on this host");
+        }
+    }
+
+    /// The size of a file or directory tree that is to be copied. A running server may remove log files meanwhile.
+    ///
+    /// @throws IOException naming a file that this process cannot read
+    static long readableBytes(Path file) throws IOException {
+        try {
+            PosixFileAttributes found = Disk.attributes(file);
+            if (!found.isSymbolicLink() && !Files.isReadable(file)) {
+                throw refusal(file, "cannot be read");
+            }
+            long bytes = found.size();
+            for (Path entry : found.isDirectory() ? Disk.list(file) : List.<Path>of()) {
+                bytes += readableBytes(entry);
+            }
+            return bytes;
+        } catch (NoSuchFileException _) {
+            return 0;
+        }
+    }
+
+    static RewindRefusal refusal(Path file, String problem, IOException cause) throws IOException {
+        return refusal(
+                file,
+                cause instanceof FileSystemException system && system.getReason() != null
+                        ? problem + " (" + system.getReason() + ")"
+                        : problem);
+    }
+
+    private static RewindRefusal refusal(Path file, String problem) throws IOException {
+        return RewindRefusal.temporary(
+                file
+                        + ", which belongs to "
+                        + Disk.attributes(file).owner().getName()
+                        + ", "
+                        + problem,
+                "change its owner or mode, or move it out of the data directory");
+    }
+}

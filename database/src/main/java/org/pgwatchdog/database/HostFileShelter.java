@@ -1,0 +1,103 @@
+package org.pgwatchdog.database;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/// A directory that holds the [HostFiles] while `pg_rewind` runs, which would overwrite or remove them. The files are
+/// renamed if possible, so they keep their owner and mode, and their size does not matter. After a crash at any point, each
+/// file is complete either here or in the data directory.
+///
+/// @param data the real path of the data directory
+record HostFileShelter(Path data, Path directory) {
+    private static final String SUFFIX = ".host-files";
+
+    /// While this file exists, all host files are here, and those in the data directory are the source's.
+    private static final String COMPLETE = "pgwatchdog.complete";
+
+    static HostFileShelter beside(Path data) {
+        return new HostFileShelter(data, data.resolveSibling(Disk.name(data) + SUFFIX));
+    }
+
+    /// The shelter beside the data directory if that place is writable.
+    ///
+    /// @param fallback a path in the state directory, without the suffix
+    static HostFileShelter of(Path data, Path fallback) {
+        return Files.isWritable(Objects.requireNonNull(data.getParent()))
+                ? beside(data)
+                : new HostFileShelter(data, Path.of(fallback + SUFFIX));
+    }
+
+    boolean exists() {
+        return Files.exists(directory);
+    }
+
+    /// Moves the host's files out of the data directory.
+    void moveIn() throws IOException {
+        Disk.ownLike(Files.createDirectory(directory), data, "rwx------");
+        Disk.sync(Objects.requireNonNull(directory.getParent()));
+        for (Path file : HostFiles.in(data)) {
+            try {
+                Disk.move(file, directory.resolve(Disk.name(file)));
+            } catch (IOException e) {
+                throw FileAccess.refusal(file, "cannot be moved out of the way of pg_rewind", e);
+            }
+        }
+        Disk.sync(directory);
+        Disk.sync(data);
+        Disk.note(directory.resolve(COMPLETE), "These files belong in " + data + ".\n");
+    }
+
+    /// Removes the source's files from the data directory and moves the host's back. Does nothing if there is no shelter.
+    void moveBack() throws IOException {
+        if (!exists()) {
+            return;
+        }
+        if (Files.exists(directory.resolve(COMPLETE))) {
+            for (Path file : HostFiles.in(data)) {
+                Disk.remove(file);
+            }
+            Disk.sync(data);
+            Files.delete(directory.resolve(COMPLETE));
+            Disk.sync(directory);
+        }
+        for (Path file : sheltered()) {
+            Path home = data.resolve(Disk.name(file));
+            Disk.remove(home);
+            Disk.move(file, home);
+        }
+        Disk.sync(data);
+        Disk.remove(directory);
+        Disk.sync(Objects.requireNonNull(directory.getParent()));
+    }
+
+    /// The host's files, wherever an interrupted rewind has left them.
+    List<Path> hostFiles() throws IOException {
+        Map<String, Path> files = new TreeMap<>();
+        if (!Files.exists(directory.resolve(COMPLETE))) {
+            HostFiles.in(data).forEach(file -> files.put(Disk.name(file), file));
+        }
+        if (exists()) {
+            sheltered().forEach(file -> files.put(Disk.name(file), file));
+        }
+        return List.copyOf(files.values());
+    }
+
+    /// Renames what an interrupted rewind has left, after a base backup has replaced the data directory.
+    void retireBeside(Path replaced) throws IOException {
+        if (exists()) {
+            Files.move(directory, beside(replaced).directory());
+        }
+    }
+
+    private List<Path> sheltered() throws IOException {
+        return Disk.list(directory).stream()
+                .filter(file -> !Disk.name(file).startsWith(COMPLETE))
+                .filter(file -> !Disk.name(file).endsWith(Disk.PART))
+                .toList();
+    }
+}
