@@ -1,0 +1,292 @@
+package org.pgwatchdog.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.pgwatchdog.database.DivergedWal;
+import org.pgwatchdog.database.RewindRefusal;
+import org.pgwatchdog.database.Rewinder;
+import org.pgwatchdog.database.TimelineHistory;
+import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.rules.Trouble;
+
+/// Rewinds of real servers, in the states and with the files that they have in production.
+@Execution(ExecutionMode.CONCURRENT)
+class RewindTest {
+    private static final String ARCHIVE =
+            """
+            archive_mode = on
+            archive_command = 'mkdir -p ../archive && test ! -e ../archive/closed && cp %p ../archive/%f'
+            restore_command = 'cp ../archive/%f %p'
+            """;
+
+    @Test
+    void rewindKeepsTheHostsFilesAndTheWalThatBringsLostRowsBack() throws Exception {
+        try (Trio trio = new Trio(ARCHIVE).form()) {
+            trio.paused = true;
+            trio.sh("echo local replication all trust >>d0/pg_hba.conf; pg_ctl -D d0 reload");
+            trio.sh("pg_basebackup -D d3 -c fast -X none -d '%s'".formatted(trio.asOwner(0)));
+            createTablespace(trio);
+            trio.sql(0, "CREATE TABLE spaced TABLESPACE space AS SELECT 1 n; CHECKPOINT");
+            String removed = switchSegment(trio);
+            trio.until("the archive", () -> Files.exists(home(trio, "archive/" + removed)));
+            trio.sh("touch archive/closed");
+            trio.sql(0, "INSERT INTO written VALUES (1)");
+            String unarchived = switchSegment(trio);
+            trio.sql(0, "INSERT INTO written VALUES (2)");
+            cutOffWith(trio, "1,2", 1, 2);
+            trio.sql(0, "INSERT INTO written VALUES (3); UPDATE spaced SET n = 3; CHECKPOINT");
+            trio.stop(0, "immediate");
+            promote(trio, 1);
+            HostFileSamples.create(trio, 0);
+            HostFileSamples.create(trio, 1);
+            String files = HostFileSamples.describe(trio, 0);
+            HostFileSamples.isolate(trio, 0);
+            trio.sh("mv d0/pg_wal wal0; ln -s $PWD/wal0 d0/pg_wal; rm -f wal0/" + removed);
+            trio.sh("chmod 400 d0/PG_VERSION d0/pg_xact/0000");
+
+            refusesWithoutRoomOrPermission(trio);
+            DivergedWal kept = prepare(trio, 0).orElseThrow();
+            trio.server(0).start(false);
+            trio.paused = false;
+            trio.awaitFollowing(0);
+
+            assertThat(trio.rows(0)).isEqualTo("1,2");
+            assertThat(trio.sql(0, "TABLE spaced")).isEqualTo("1");
+            assertThat(HostFileSamples.describe(trio, 0)).isEqualTo(files);
+            assertThat(trio.data(0).resolve("pg_wal")).isSymbolicLink();
+            assertThat(trio.data(0).resolve("pgwatchdog.overrides")).doesNotExist();
+            assertThat(trio.sql(0, "SHOW restore_command")).startsWith("cp ");
+            assertThat(trio.sh("ls -d $PWD/d0.*")).isEqualTo(kept.directory().toString());
+            assertThat(trio.events).anyMatch(event -> event.contains("is in " + kept.directory()));
+            assertThat(kept.directory().resolve(unarchived)).exists();
+            assertThat(kept.directory().resolve("pg_control")).exists();
+            assertThat(recoverAsTheReadmeSays(trio, kept)).isEqualTo("1,2,3|3");
+        }
+    }
+
+    private static void refusesWithoutRoomOrPermission(Trio trio) throws Exception {
+        // A sparse file that waits for the archiver is larger than the free space.
+        long tooMuch = Files.getFileStore(trio.data(0)).getUsableSpace() + (10L << 30);
+        String huge = "000000010000000000000001.partial";
+        trio.sh(
+                "cd wal0; truncate -s %d %s; touch archive_status/%2$s.ready"
+                        .formatted(tooMuch, huge));
+        assertThat(refusal(trio, 0, false)).hasMessageContaining("no room");
+        trio.sh("rm wal0/%s wal0/archive_status/%1$s.ready".formatted(huge));
+        if (System.getProperty("user.name").equals("root")) {
+            Path foreign = Files.createFile(trio.data(0).resolve("global/foreign"));
+            assertThat(refusal(trio, 0, false))
+                    .hasMessageContaining("foreign, which belongs to root");
+            Files.delete(foreign);
+        }
+    }
+
+    private static String recoverAsTheReadmeSays(Trio trio, DivergedWal kept) throws Exception {
+        List<String> settings =
+                Files.readAllLines(kept.directory().resolve("README")).stream()
+                        .filter(line -> line.contains(" = "))
+                        .map(line ->
+                                line.replace("YOUR_USUAL_RESTORE_COMMAND", "cp ../archive/%f %p"))
+                        .toList();
+        Files.write(trio.data(3).resolve("postgresql.auto.conf"), settings);
+        trio.sh(
+                """
+                mkdir space; touch d3/recovery.signal
+                pg_ctl -D d3 -w -l log3 -o "-h '' -p 5432" start >/dev/null
+                """);
+        String psql = "psql -XAt -h $PWD -p 5432 postgres -c ";
+        trio.until("recovery", () -> trio.sh(psql + "'SELECT pg_is_in_recovery()'").equals("f"));
+        return trio.sh(
+                psql
+                        + "\"SELECT string_agg(n::text, ',' ORDER BY n), (TABLE spaced) FROM written\"");
+    }
+
+    /// All servers share one host here, so each moves the directory away before the next one replays its creation.
+    private static void createTablespace(Trio trio) throws Exception {
+        for (int id : List.of(1, 2)) {
+            trio.sql(id, "SELECT pg_wal_replay_pause()");
+        }
+        for (int id : List.of(0, 1, 2)) {
+            trio.sh("mkdir space");
+            trio.sql(
+                    id,
+                    id == 0
+                            ? "CREATE TABLESPACE space LOCATION '" + home(trio, "space") + "'"
+                            : "SELECT pg_wal_replay_resume()");
+            trio.until(
+                    "the tablespace",
+                    () ->
+                            !trio.sql(id, "SELECT 1 FROM pg_tablespace WHERE spcname = 'space'")
+                                    .isEmpty());
+            trio.sh("mv space space%d; ln -sfn $PWD/space%1$d d%1$d/pg_tblspc/*".formatted(id));
+        }
+    }
+
+    /// Server 1 crashes before the first checkpoint on its timeline. Server 0 never accepts connections again.
+    @Test
+    void formerPrimariesAreRewoundAfterTwoFailoversWithoutACheckpoint() throws Exception {
+        try (Trio trio = new Trio("max_prepared_transactions = 1").form()) {
+            trio.paused = true;
+            trio.sql(0, "CHECKPOINT; CREATE TABLE filler AS SELECT generate_series(1, 100000) n");
+            trio.sql(0, "INSERT INTO written VALUES (1)");
+            cutOffWith(trio, "1", 1, 2);
+            trio.sql(
+                    0,
+                    "BEGIN;"
+                            + "SAVEPOINT s; INSERT INTO written VALUES (9);".repeat(100)
+                            + "PREPARE TRANSACTION 'open'; CHECKPOINT");
+            trio.stop(0, "immediate");
+            promote(trio, 1);
+            trio.leader().carryOut(Order.of(Order.Kind.CATCH_UP, 2, 1));
+            trio.sql(1, "INSERT INTO written VALUES (2)");
+            cutOffWith(trio, "1,2", 2);
+            trio.sql(1, "INSERT INTO written VALUES (3)");
+            trio.stop(1, "immediate");
+            promote(trio, 2);
+            assertThat(trio.server(1).data().control().checkpoint().timeline()).isEqualTo(1);
+            HostFileSamples.isolate(trio, 1);
+            // It is shut down cleanly before it has replayed the row that only it has.
+            trio.sh("echo recovery_min_apply_delay = 1h >>d1/postgresql.conf");
+            trio.server(1).start(false);
+            trio.server(1).stop();
+            trio.sh("sed -i '$d' d1/postgresql.conf");
+            if (trio.server(1).data().version() < 16) {
+                trio.sql(2, "CHECKPOINT");
+                assertThatIOException()
+                        .as("pg_rewind alone looks for the divergence on timeline 1")
+                        .isThrownBy(() -> trio.server(1).rehearseRewind(trio.asOwner(2)))
+                        .withMessageContaining("could not find previous WAL record");
+            }
+            HostFileSamples.isolate(trio, 0);
+            trio.sh(
+                    "touch d0/standby.signal; pg_ctl -D d0 -W -l log0 -o '-c hot_standby=off' start");
+            trio.until(
+                    "its start", () -> trio.sh("cat d0/postmaster.pid || :").endsWith("standby"));
+            trio.server(0).stop();
+            trio.sh("sed -i 's/ \"-c\" \"hot_standby=off\"//' d0/postmaster.opts");
+
+            rewind(trio, 0);
+            rewind(trio, 1);
+            trio.paused = false;
+
+            trio.awaitFollowing(0, 1);
+            assertThat(List.of(trio.rows(0), trio.rows(1))).containsOnly("1,2");
+            assertThat(trio.sql(0, "TABLE pg_prepared_xacts")).isEmpty();
+        }
+    }
+
+    @Test
+    void onlyLastingCausesArePermanentAndAStandbyThatHasNotDivergedIsLeftAlone() throws Exception {
+        try (Trio trio = new Trio().form()) {
+            trio.paused = true;
+            String needed = switchSegment(trio);
+            trio.sql(0, "INSERT INTO written VALUES (1)");
+            cutOffWith(trio, "1", 2);
+            trio.stop(2, "immediate");
+            trio.sql(0, "INSERT INTO written VALUES (2)");
+            cutOffWith(trio, "1,2", 1);
+            trio.sh("mkdir elsewhere; cp d0/pg_wal/%s elsewhere".formatted(needed));
+            trio.sql(0, "INSERT INTO written VALUES (3); CHECKPOINT");
+            trio.stop(0, "immediate");
+            promote(trio, 1);
+
+            assertThat(prepare(trio, 2)).as("crashed").isEmpty();
+            trio.start(2);
+            trio.server(2).stop();
+            WalPosition checkpoint = trio.server(2).data().control().checkpoint();
+            assertThat(prepare(trio, 2)).as("shut down").isEmpty();
+            assertThat(trio.server(2).data().control().checkpoint()).isEqualTo(checkpoint);
+
+            trio.sh("rm -f d0/pg_wal/" + needed);
+            moveConfigurationAsDebianDoes(trio);
+            assertThat(refusal(trio, 0, true).remedy()).contains("wal_keep_s", "restore_command");
+            trio.sh("echo \"restore_command = 'cp ../archive/%f %p'\" >>etc/postgresql.conf");
+            assertThat(refusal(trio, 0, false)).hasMessageContaining("restore_command failed");
+            trio.sh("mv elsewhere archive; mkdir space");
+            trio.sql(1, "CREATE TABLESPACE space LOCATION '" + home(trio, "space") + "'");
+            assertThat(refusal(trio, 0, false)).hasMessageContaining("new tablespace");
+            trio.sql(1, "DROP TABLESPACE space; ALTER ROLE pgwatchdog CONNECTION LIMIT 0");
+            trio.server(0).start(false);
+            trio.paused = false;
+            trio.until(
+                    "a failed dry run",
+                    () -> trio.report(0).trouble().cause().contains("too many connections"));
+            assertThat(trio.events).noneMatch(event -> event.contains("is left as it is"));
+            trio.sql(1, "ALTER ROLE pgwatchdog CONNECTION LIMIT -1");
+
+            trio.awaitFollowing(0);
+            assertThat(trio.rows(0)).isEqualTo("1,2");
+            assertThat(trio.report(0).trouble()).isEqualTo(Trouble.NONE);
+        }
+    }
+
+    private static void moveConfigurationAsDebianDoes(Trio trio) throws Exception {
+        trio.sh(
+                """
+                mkdir etc; mv d0/postgresql.conf etc
+                echo "data_directory = '$PWD/d0'" >>etc/postgresql.conf
+                sed -i "s|\\$| \\"-c\\" \\"config_file=$PWD/etc/postgresql.conf\\"|" d0/postmaster.opts
+                """);
+    }
+
+    private static Path home(Trio trio, String name) {
+        return trio.data(0).resolveSibling(name);
+    }
+
+    /// @return the name of the segment that the first primary has completed
+    private static String switchSegment(Trio trio) throws Exception {
+        return trio.sql(0, "CHECKPOINT; SELECT pg_walfile_name(pg_switch_wal())");
+    }
+
+    private static void cutOffWith(Trio trio, String rows, int... standbys) {
+        for (int id : standbys) {
+            trio.until("the rows on " + id, () -> trio.rows(id).equals(rows));
+        }
+        for (int id : standbys) {
+            trio.cutOff(id);
+        }
+    }
+
+    /// Promotes without the immediate checkpoint that a failover may request.
+    private static void promote(Trio trio, int id) throws Exception {
+        trio.sh("pg_ctl -D d%d -w promote".formatted(id));
+        trio.attached.remove(trio.primary);
+        trio.primary = id;
+    }
+
+    private static Optional<DivergedWal> prepare(Trio trio, int id) throws Exception {
+        trio.sql(trio.primary, "CHECKPOINT");
+        long timeline = trio.server(trio.primary).data().control().checkpoint().timeline();
+        Path history = trio.data(trio.primary).resolve(TimelineHistory.file(timeline));
+        return new Rewinder(trio.server(id))
+                .prepare(
+                        trio.asOwner(trio.primary),
+                        timeline,
+                        TimelineHistory.parse(Files.readString(history)));
+    }
+
+    private static void rewind(Trio trio, int id) throws Exception {
+        DivergedWal kept = prepare(trio, id).orElseThrow();
+        new Rewinder(trio.server(id)).execute(kept, trio.asOwner(trio.primary), Upstream.NONE);
+    }
+
+    private static RewindRefusal refusal(Trio trio, int id, boolean permanent) {
+        RewindRefusal refusal =
+                assertThatExceptionOfType(RewindRefusal.class)
+                        .isThrownBy(() -> prepare(trio, id))
+                        .actual();
+        assertThat(refusal.isPermanent()).as(refusal.toString()).isEqualTo(permanent);
+        assertThat(trio.server(id).isHalfRewound()).isFalse();
+        return refusal;
+    }
+}
