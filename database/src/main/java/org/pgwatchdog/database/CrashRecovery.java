@@ -27,7 +27,7 @@ record CrashRecovery(DataDirectory data) {
     ///
     /// @param ancestors the history of the primary's timeline
     boolean hasDiverged(long primaryTimeline, List<WalPosition> ancestors) throws IOException {
-        long timeline = PostgresPrograms.of(data).position().timeline();
+        long timeline = PostgresPrograms.of(data).controlData().position().timeline();
         if (timeline == primaryTimeline) {
             return false;
         }
@@ -46,7 +46,7 @@ record CrashRecovery(DataDirectory data) {
             return;
         }
         PostgresPrograms programs = PostgresPrograms.of(data);
-        checkConsistency(programs.position());
+        checkConsistency(programs.controlData().position());
         List<String> words = arguments(programs);
         try {
             // Single-user mode refuses standby.signal, and with recovery.signal it would promote.
