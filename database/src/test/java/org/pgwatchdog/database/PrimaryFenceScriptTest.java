@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -95,8 +95,11 @@ class PrimaryFenceScriptTest {
     void withManagedReplicationAFormerPrimaryIsIsolatedUntilItIsReleased() throws Exception {
         String settings = "restore_command = 'cp %f %p'\nrecovery_target_time = '2026-01-01'";
         Files.writeString(data.resolve("postgresql.auto.conf"), settings);
-        ByteBuffer inProduction = ByteBuffer.allocate(64).order(ByteOrder.nativeOrder()).putInt(16, 6);
-        Files.write(Files.createDirectory(data.resolve("global")).resolve("pg_control"), inProduction.array());
+        ByteBuffer inProduction =
+                ByteBuffer.allocate(64).order(ByteOrder.nativeOrder()).putInt(16, 6);
+        Files.write(
+                Files.createDirectory(data.resolve("global")).resolve("pg_control"),
+                inProduction.array());
         list.add(new DataDirectory(data), ServerList.Last.REPLACED);
         StartOverrides overrides = new StartOverrides(new DataDirectory(data));
         beforeStart();
@@ -108,7 +111,9 @@ class PrimaryFenceScriptTest {
 
         assertThat(overrides.isolates()).isTrue();
         assertThat(data.resolve("postgresql.auto.conf"))
-                .hasContent(settings + "\nprimary_conninfo = ''\nrestore_command = ''\nrecovery_target_time = ''\n");
+                .hasContent(
+                        settings
+                                + "\nprimary_conninfo = ''\nrestore_command = ''\nrecovery_target_time = ''\n");
         overrides.removeAll();
         assertThat(data.resolve("postgresql.auto.conf")).hasContent(settings);
     }

@@ -19,7 +19,8 @@ class ChangedSettingsTest {
         try (Trio trio = new Trio().form()) {
             trio.paused = true;
             trio.sh("echo 'max_connections = 120' >>d0/postgresql.conf; pg_ctl -D d0 reload");
-            assertThat(trio.awaitWarning(0, Code.PENDING_RESTART).cause()).contains("max_connections");
+            assertThat(trio.awaitWarning(0, Code.PENDING_RESTART).cause())
+                    .contains("max_connections");
             trio.stop(0, "fast");
             trio.start(0);
             trio.sql(0, "INSERT INTO written VALUES (1)");
@@ -45,15 +46,27 @@ class ChangedSettingsTest {
     @Test
     void queriesThatBlockReplayDoNotBlockTheFailover() throws Exception {
         try (Trio trio =
-                new Trio("max_standby_streaming_delay = -1", "synchronous_standby_names = 'ANY 1 (*)'").form()) {
+                new Trio(
+                                "max_standby_streaming_delay = -1",
+                                "synchronous_standby_names = 'ANY 1 (*)'")
+                        .form()) {
             trio.sql(0, "CREATE TABLE report AS SELECT 1 AS n");
-            trio.until("the table", () -> trio.sql(1, "SELECT to_regclass('report')").equals("report") && trio.sql(2, "SELECT to_regclass('report')").equals("report"));
+            trio.until(
+                    "the table",
+                    () ->
+                            trio.sql(1, "SELECT to_regclass('report')").equals("report")
+                                    && trio.sql(2, "SELECT to_regclass('report')")
+                                            .equals("report"));
             trio.sleepIn(1, "SELECT pg_sleep(600) FROM report");
             trio.sql(0, "TRUNCATE report; INSERT INTO written VALUES (1)");
 
             trio.awaitWarning(1, Code.REPLAY_BLOCKED);
             assertThat(trio.forecast().successor()).isEqualTo(2);
-            assertThat(trio.leader().carryOut(Order.of(Order.Kind.SWITCH_OVER, -1, 1)).failure().cause())
+            assertThat(
+                            trio.leader()
+                                    .carryOut(Order.of(Order.Kind.SWITCH_OVER, -1, 1))
+                                    .failure()
+                                    .cause())
                     .contains("waits for a query");
             trio.stop(0, "immediate");
             trio.loseForGood(0);
@@ -73,12 +86,17 @@ class ChangedSettingsTest {
         try (Trio trio = new Trio().form()) {
             trio.sql(0, "INSERT INTO written VALUES (1)");
             trio.awaitRows("1");
-            trio.sh("for data in d?; do echo 'work_men = 8MB' >>$data/postgresql.conf; pg_ctl -D $data reload; done");
+            trio.sh(
+                    "for data in d?; do echo 'work_men = 8MB' >>$data/postgresql.conf; pg_ctl -D $data reload; done");
             for (int id : List.of(0, 1, 2)) {
                 assertThat(trio.awaitWarning(id, Code.CONFIGURATION_ERROR).cause())
                         .contains("d" + id + "/postgresql.conf:", "work_men");
             }
-            assertThat(trio.leader().carryOut(Order.of(Order.Kind.SWITCH_OVER, -1, 1)).failure().cause())
+            assertThat(
+                            trio.leader()
+                                    .carryOut(Order.of(Order.Kind.SWITCH_OVER, -1, 1))
+                                    .failure()
+                                    .cause())
                     .contains("cannot be restarted", "work_men");
             trio.stop(0, "immediate");
 
@@ -95,11 +113,15 @@ class ChangedSettingsTest {
     @Test
     void switchoverWorksDespiteARecoveryTargetATimeoutAndAFailingArchiver() throws Exception {
         try (Trio trio = new Trio("archive_mode = on", "archive_command = false").form()) {
-            trio.sql(0, "SELECT format('ALTER SYSTEM SET recovery_target_time = %L', now()) \\gexec\n"
+            trio.sql(
+                    0,
+                    "SELECT format('ALTER SYSTEM SET recovery_target_time = %L', now()) \\gexec\n"
                             + "ALTER SYSTEM SET recovery_target_action = promote; INSERT INTO written VALUES (1); SELECT pg_switch_wal()");
-            assertThat(trio.awaitWarning(0, Code.RECOVERY_TARGET).cause()).contains("postgresql.auto.conf");
+            assertThat(trio.awaitWarning(0, Code.RECOVERY_TARGET).cause())
+                    .contains("postgresql.auto.conf");
             trio.awaitWarning(0, Code.ARCHIVER_FAILING);
-            trio.sh("for data in d?; do echo 'statement_timeout = 1' >>$data/postgresql.conf; pg_ctl -D $data reload; done");
+            trio.sh(
+                    "for data in d?; do echo 'statement_timeout = 1' >>$data/postgresql.conf; pg_ctl -D $data reload; done");
 
             Reply reply = trio.leader().carryOut(Order.of(Order.Kind.SWITCH_OVER, -1, 1));
 
@@ -115,7 +137,8 @@ class ChangedSettingsTest {
     /// As when the archive is on a network file system of the lost host.
     @Test
     void restoreCommandThatHangsDoesNotPreventTheFailover() throws Exception {
-        try (Trio trio = new Trio("restore_command = 'test ! -e ../hang || sleep 600; false'").form()) {
+        try (Trio trio =
+                new Trio("restore_command = 'test ! -e ../hang || sleep 600; false'").form()) {
             trio.sql(0, "INSERT INTO written VALUES (1)");
             trio.awaitRows("1");
             trio.sh("touch hang");
@@ -124,13 +147,22 @@ class ChangedSettingsTest {
 
             trio.failOver(1);
 
-            trio.until("a primary", () -> trio.report(1).is(Report.State.PRIMARY) || trio.report(2).is(Report.State.PRIMARY));
+            trio.until(
+                    "a primary",
+                    () ->
+                            trio.report(1).is(Report.State.PRIMARY)
+                                    || trio.report(2).is(Report.State.PRIMARY));
             trio.primary = trio.report(1).is(Report.State.PRIMARY) ? 1 : 2;
             int standby = 3 - trio.primary;
             trio.awaitFollowing(standby);
             assertThat(trio.report(standby).has(Details.Flag.RESTORE_HANGS)).isFalse();
-            assertThat(trio.events).anyMatch(event -> event.contains("restarting it without the archive"));
-            trio.until("its restore_command", () -> !trio.sh("cat d" + standby + "/postgresql.auto.conf").contains("restore_command"));
+            assertThat(trio.events)
+                    .anyMatch(event -> event.contains("restarting it without the archive"));
+            trio.until(
+                    "its restore_command",
+                    () ->
+                            !trio.sh("cat d" + standby + "/postgresql.auto.conf")
+                                    .contains("restore_command"));
         }
     }
 }

@@ -65,7 +65,11 @@ class LossLimitTest {
             trio.until("its attachment", () -> trio.attached.contains(0));
             trio.primary = 0;
             trio.awaitFollowing(1, 2);
-            trio.until("the rows", () -> trio.sql(1, "SELECT count(*) FROM pg_class WHERE relname = 'bulk'").equals("1"));
+            trio.until(
+                    "the rows",
+                    () ->
+                            trio.sql(1, "SELECT count(*) FROM pg_class WHERE relname = 'bulk'")
+                                    .equals("1"));
             assertThat(trio.sql(1, "SELECT count(*) FROM bulk")).isEqualTo("50000");
             assertThat(trio.events).noneMatch(event -> event.contains("rewind"));
         }
@@ -87,7 +91,9 @@ class LossLimitTest {
             trio.awaitFollowing(0, 2);
             trio.until(
                     "a checkpoint after the promotion",
-                    () -> trio.sql(1, "SELECT timeline_id FROM pg_control_checkpoint()").equals("2"));
+                    () ->
+                            trio.sql(1, "SELECT timeline_id FROM pg_control_checkpoint()")
+                                    .equals("2"));
             trio.paused = true;
             trio.cutOff(0);
             trio.cutOff(2);
@@ -95,7 +101,9 @@ class LossLimitTest {
             trio.stop(1, "immediate");
             assertThat(trio.failOver(2).text()).startsWith("backend 2 is promoted");
             trio.sql(2, "INSERT INTO written VALUES (7); SELECT pg_switch_wal()");
-            trio.until("the archive", () -> trio.sh("ls archive").matches("(?s).*00000003[0-9A-F]{16}.*"));
+            trio.until(
+                    "the archive",
+                    () -> trio.sh("ls archive").matches("(?s).*00000003[0-9A-F]{16}.*"));
 
             trio.server(1).start(false);
 

@@ -1,8 +1,5 @@
 package org.pgwatchdog.replication;
 
-import java.util.concurrent.atomic.AtomicReference;
-import org.pgwatchdog.replication.rules.FailoverLimits;
-import org.pgwatchdog.replication.rules.Forecast;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -22,12 +19,15 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.FailoverLimits;
+import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.session.PoolPassword;
@@ -243,7 +243,10 @@ final class Trio implements AutoCloseable {
 
     /// Waits until all servers have these rows.
     void awaitRows(String expected) {
-        ALL.forEach(id -> until("rows " + expected + " on backend " + id, () -> report(id).answers() && rows(id).equals(expected)));
+        ALL.forEach(id ->
+                until(
+                        "rows " + expected + " on backend " + id,
+                        () -> report(id).answers() && rows(id).equals(expected)));
     }
 
     /// Keeps a stopped server from coming back, as if its host were lost.
@@ -254,10 +257,16 @@ final class Trio implements AutoCloseable {
     /// Leaves a session running this statement, which must end in `pg_sleep`.
     void sleepIn(int id, String statement) throws Exception {
         Files.writeString(home.resolve("sleep.sql"), statement);
-        sh("psql -h \"$PWD\" -p %d -f sleep.sql postgres >/dev/null 2>&1 &".formatted(ports.get(id)));
+        sh(
+                "psql -h \"$PWD\" -p %d -f sleep.sql postgres >/dev/null 2>&1 &"
+                        .formatted(ports.get(id)));
         until(
                 "the session",
-                () -> sql(id, "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'").equals("1"));
+                () ->
+                        sql(
+                                        id,
+                                        "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'")
+                                .equals("1"));
     }
 
     /// Writes a checkpoint while a transaction has more subtransactions than a snapshot can list.

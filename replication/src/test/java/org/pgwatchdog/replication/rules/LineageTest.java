@@ -32,7 +32,8 @@ final class LineageTest {
         "nor is it in this history, 2:90, 1:50 3:95, UNRELATED, 40",
         "older than all that is listed, 1:10, 7:50 8:95, ANCESTOR, 0"
     })
-    void twoServers(String name, String one, String other, Lineage.Relation relation, long missing) {
+    void twoServers(
+            String name, String one, String other, Lineage.Relation relation, long missing) {
         assertThat(lineage(one).relationTo(lineage(other))).as(name).isEqualTo(relation);
         assertThat(lineage(one).bytesMissingIn(lineage(other))).as(name).isEqualTo(missing);
     }

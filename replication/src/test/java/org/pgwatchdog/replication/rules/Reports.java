@@ -52,7 +52,8 @@ final class Reports {
 
     /// The same server on a timeline that branched off from this one at that LSN.
     static Report after(int timeline, long switchPoint, Report report) {
-        return report.with(report.details().withHistory(List.of(new WalPosition(timeline, switchPoint))));
+        return report.with(
+                report.details().withHistory(List.of(new WalPosition(timeline, switchPoint))));
     }
 
     static Report flagged(Details.Flag flag, Report report) {

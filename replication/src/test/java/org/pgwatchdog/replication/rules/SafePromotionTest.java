@@ -50,14 +50,19 @@ final class SafePromotionTest {
     @Test
     void aStrayTimelineIsNeitherCutOffNorChosen() {
         Report stray = after(1, 300, waiting(2, 2, 900, 0));
-        assertThat(next(silent(0), waiting(1, 1, 500, 0), stray)).isEqualTo(new Step.CutOff(List.of(1)));
+        assertThat(next(silent(0), waiting(1, 1, 500, 0), stray))
+                .isEqualTo(new Step.CutOff(List.of(1)));
         assertThat(next(silent(0), cutOff(1, 1, 500), stray)).isEqualTo(new Step.Promote(1));
     }
 
     @Test
     void aStrayThatStillRunsAsAPrimaryIsDemoted() {
         Report stray = primary(2, 2, 900);
-        stray = after(1, 300, stray.with(new Details(List.of(), 0, List.of(), Map.of(), List.of())));
+        stray =
+                after(
+                        1,
+                        300,
+                        stray.with(new Details(List.of(), 0, List.of(), Map.of(), List.of())));
         assertThat(next(silent(0), waiting(1, 1, 500, 0), stray)).isEqualTo(new Step.Demote(2));
     }
 
@@ -77,14 +82,20 @@ final class SafePromotionTest {
     @Test
     void ofTwoUnrelatedTimelinesThePrimarysWinsWhateverTheNumbers() {
         succession = failover(after(1, 300, primary(0, 2, 500)), -1, false);
-        assertThat(next(silent(0), after(1, 300, cutOff(1, 2, 500)), after(1, 200, cutOff(2, 3, 900))))
+        assertThat(
+                        next(
+                                silent(0),
+                                after(1, 300, cutOff(1, 2, 500)),
+                                after(1, 200, cutOff(2, 3, 900))))
                 .isEqualTo(new Step.Promote(1));
     }
 
     @Test
     void aKnownProblemIsOverriddenOnlyByForce() {
-        Report full = cutOff(1, 1, 500).with(new Trouble(Trouble.Code.DISK_FULL, "the disk is full", ""));
-        assertThat(reason(next(silent(0), full))).isEqualTo("backend 1 cannot be promoted: the disk is full");
+        Report full =
+                cutOff(1, 1, 500).with(new Trouble(Trouble.Code.DISK_FULL, "the disk is full", ""));
+        assertThat(reason(next(silent(0), full)))
+                .isEqualTo("backend 1 cannot be promoted: the disk is full");
         assertThat(next(silent(0), full, cutOff(2, 1, 490))).isEqualTo(new Step.CatchUp(2, 1));
         succession = failover(primary(0, 1, 500), 1, true);
         assertThat(next(silent(0), full)).isEqualTo(new Step.Promote(1));
@@ -111,9 +122,11 @@ final class SafePromotionTest {
     void theLimitDoesNotApplyToWalThatWasNeverAcknowledged() {
         Report last = synchronous(ANY, primary(0, 1, 5000));
         succession = failover(last, -1, false);
-        assertThat(next(silent(0), cutOff(1, 1, 400), cutOff(2, 1, 300))).isEqualTo(new Step.Promote(1));
+        assertThat(next(silent(0), cutOff(1, 1, 400), cutOff(2, 1, 300)))
+                .isEqualTo(new Step.Promote(1));
         succession = failover(flagged(Flag.COMMITS_LOCALLY, last), -1, false);
-        assertThat(reason(next(silent(0), cutOff(1, 1, 400), cutOff(2, 1, 300)))).contains("would lose");
+        assertThat(reason(next(silent(0), cutOff(1, 1, 400), cutOff(2, 1, 300))))
+                .contains("would lose");
     }
 
     @Test
@@ -126,13 +139,17 @@ final class SafePromotionTest {
     void anEmptyDirectoryMayBeTheUnmountedLastPrimary() {
         view = view(-1, 1);
         succession = new Succession(NAMES, new Succession.Wish(-1, -1, false, Reports.NO_REPORT));
-        assertThat(reason(next(Report.of(0, State.EMPTY), cutOff(1, 1, 400)))).contains("may have been the last primary");
+        assertThat(reason(next(Report.of(0, State.EMPTY), cutOff(1, 1, 400))))
+                .contains("may have been the last primary");
     }
 
     @Test
     void theForecastNamesTheStandbyThatReplaysAndTheLoss() {
         Forecast forecast =
-                forecast(primary(0, 1, 500), flagged(Flag.REPLAY_BLOCKED, streaming(1, 1, 480, 0)), streaming(2, 1, 470, 0));
+                forecast(
+                        primary(0, 1, 500),
+                        flagged(Flag.REPLAY_BLOCKED, streaming(1, 1, 480, 0)),
+                        streaming(2, 1, 470, 0));
         assertThat(forecast).isEqualTo(new Forecast(0, 2, 20, false, "", List.of()));
     }
 
@@ -143,6 +160,7 @@ final class SafePromotionTest {
         assertThat(forecast(primary, standby, silent(2)).obstacle())
                 .endsWith("only on backend 2, which does not answer");
         assertThat(forecast(primary, standby).obstacle()).contains("its commits would wait");
-        assertThat(forecast(silent(0), standby).obstacle()).isEqualTo("backend 0 does not answer as the primary");
+        assertThat(forecast(silent(0), standby).obstacle())
+                .isEqualTo("backend 0 does not answer as the primary");
     }
 }

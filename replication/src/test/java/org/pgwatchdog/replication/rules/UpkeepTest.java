@@ -208,9 +208,12 @@ final class UpkeepTest {
 
     @Test
     void aFormerPrimaryIsComparedByItsFilesBeforeItFollows() {
-        assertThat(during(5, flagged(Flag.ISOLATED, down(1, State.CRASHED_PRIMARY, 1, 101)))).containsExactly(Step.REWIND);
-        assertThat(during(5, flagged(Flag.ISOLATED, down(1, State.STARTING, 1, 101)))).containsExactly(Step.REWIND);
-        assertThat(during(5, flagged(Flag.ISOLATED, down(1, State.STARTING, 1, 100)))).containsExactly(Step.FOLLOW);
+        assertThat(during(5, flagged(Flag.ISOLATED, down(1, State.CRASHED_PRIMARY, 1, 101))))
+                .containsExactly(Step.REWIND);
+        assertThat(during(5, flagged(Flag.ISOLATED, down(1, State.STARTING, 1, 101))))
+                .containsExactly(Step.REWIND);
+        assertThat(during(5, flagged(Flag.ISOLATED, down(1, State.STARTING, 1, 100))))
+                .containsExactly(Step.FOLLOW);
     }
 
     @Test
@@ -223,7 +226,8 @@ final class UpkeepTest {
 
     @Test
     void aStrayTimelineStaysKnownWhenThePrimaryFails() {
-        Details history3 = Details.NONE.withHistory(List.of(new WalPosition(1, 100), new WalPosition(2, 150)));
+        Details history3 =
+                Details.NONE.withHistory(List.of(new WalPosition(1, 100), new WalPosition(2, 150)));
         Report stray = waiting(1, 3, 160, 0).with(history3);
         assertThat(during(15, stray)).isEmpty();
         source = silent(0);
@@ -246,13 +250,23 @@ final class UpkeepTest {
     @Test
     void aStandbyWithAKnownProblemIsNotAttached() {
         assertThat(during(5, WELL.with(new Trouble(Code.DISK_FULL, "full", "")))).isEmpty();
-        assertThat(during(5, WELL.with(Details.NONE.with(new Trouble(Code.REPLAY_PAUSED, "paused", ""))))).isEmpty();
+        assertThat(
+                        during(
+                                5,
+                                WELL.with(
+                                        Details.NONE.with(
+                                                new Trouble(Code.REPLAY_PAUSED, "paused", "")))))
+                .isEmpty();
         assertThat(upkeep.trouble().code()).isEqualTo(Code.REPLAY_PAUSED);
     }
 
     @Test
     void aPrimaryThatCannotWriteWalIsReportedAndThenTerminated() {
-        upkeep = new Upkeep(1, new Upkeep.Means("s1", true, false), new FailoverLimits(-1, Duration.ofSeconds(30)));
+        upkeep =
+                new Upkeep(
+                        1,
+                        new Upkeep.Means("s1", true, false),
+                        new FailoverLimits(-1, Duration.ofSeconds(30)));
         view = view(1, 0, 1);
         for (int lsn = 200; lsn < 300; lsn++) {
             assertThat(during(1, flagged(Flag.WRITING_WAL, primary(1, 2, lsn)))).isEmpty();
