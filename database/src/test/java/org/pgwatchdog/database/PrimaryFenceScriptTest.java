@@ -11,6 +11,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -189,7 +190,7 @@ class PrimaryFenceScriptTest {
     private void beforeStart() throws Exception {
         Path script = state.resolve(GuardProcess.SCRIPT);
         try (var text = GuardProcess.class.getResourceAsStream(GuardProcess.SCRIPT)) {
-            Files.copy(text, script);
+            Files.copy(text, script, StandardCopyOption.REPLACE_EXISTING);
         }
         List<String> words = new ArrayList<>(List.of("/bin/sh", script.toString(), "start"));
         words.addAll(List.of(state.toString(), data.toString()));

@@ -367,7 +367,9 @@ final class Database implements AutoCloseable {
         } else if (!isPromoting() && !questions.isPrimary()) {
             finishReplay(before);
             if (local.isPresent()) {
-                local.get().restoreArchiveAccess();
+                if (before.has(Flag.ISOLATED)) {
+                    local.get().restoreArchiveAccess();
+                }
                 reserveTimelines(before.timeline(), highestTimeline);
             }
             promotingSince = System.nanoTime();

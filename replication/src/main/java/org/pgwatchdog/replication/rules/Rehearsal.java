@@ -144,14 +144,10 @@ public final class Rehearsal {
         Report successor = report(backend);
         String setting = successor.server().synchronousNames();
         SynchronousStandbys required = SynchronousStandbys.of(setting);
-        List<String> away =
-                reports.values().stream()
-                        .filter(one -> !canFollow(one, successor))
-                        .map(one -> names.getOrDefault(one.backend(), ""))
-                        .toList();
         long available =
-                names.values().stream()
-                        .filter(name -> required.includes(name) && !away.contains(name))
+                reports.values().stream()
+                        .filter(one -> canFollow(one, successor))
+                        .filter(one -> required.includes(names.getOrDefault(one.backend(), "")))
                         .count();
         return !DataLoss.isSynchronous(successor) || available >= required.count()
                 ? ""
