@@ -1,6 +1,9 @@
 package org.pgwatchdog.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.pgwatchdog.itest.ProductionDatabase.DATA;
+import static org.pgwatchdog.itest.ProductionDatabase.TABLESPACE;
+import static org.pgwatchdog.itest.ProductionDatabase.UNIT;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,12 +16,12 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -29,9 +32,8 @@ import org.pgwatchdog.itest.net.Layout;
 import org.pgwatchdog.itest.net.TestHosts;
 import org.pgwatchdog.itest.systemd.SystemdHost;
 
-/// The README's new cluster, typed on three Debian hosts with nothing configured, and its life with `manage_replication`: each
-/// step on what the one before left.
-@Tag("night")
+/// The README's new cluster on three Debian hosts with a [ProductionDatabase], and its life with `manage_replication`. Each
+/// step continues with the cluster that the previous step has left.
 @Order(Turn.THIRD_DATABASES)
 @RequiresSystemd
 @ResourceLock(PackageIT.BUILD_LOCK)
@@ -39,12 +41,11 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NewClusterIT {
     private static final Duration STEP = Duration.ofMinutes(3);
-    private static final String UNIT = "postgresql@15-main";
-    private static final String DATA = "/var/lib/postgresql/15/main";
     private static final List<Integer> ALL = List.of(0, 1, 2);
 
     private final List<SystemdHost> machines = new ArrayList<>();
     private TestHosts hosts;
+    private ProductionDatabase production;
     private int rows;
 
     @BeforeAll
@@ -71,16 +72,16 @@ class NewClusterIT {
         for (int id : ALL) {
             machines.add(SystemdHost.boot(hosts.host(id)));
             machines.get(id).write("/etc/hosts", "127.0.0.1 localhost\n" + names);
-            // A database of its own, as the package makes one on each host.
-            sh(
-                    id,
-                    "pg_dropcluster 15 main || :; pg_createcluster 15 main -- --no-sync; systemctl daemon-reload; systemctl start postgresql");
         }
+        production = new ProductionDatabase(machines);
     }
 
     @AfterAll
     void close() {
         machines.forEach(SystemdHost::close);
+        if (production != null) {
+            production.close();
+        }
         if (hosts != null) {
             hosts.close();
             Turn.giveDatabasesBack();
@@ -111,17 +112,20 @@ class NewClusterIT {
         }
 
         awaitCluster(0);
+        production.useArchive(1);
+        production.useArchive(2);
 
         machines.get(0)
                 .runAs(
                         "postgres",
                         "psql",
                         "-c",
-                        "CREATE USER app PASSWORD 'secret'; CREATE TABLE written (n int PRIMARY KEY); GRANT ALL ON written TO app")
+                        "CREATE USER app PASSWORD 'secret'; CREATE TABLE written (n int PRIMARY KEY) TABLESPACE fast; GRANT ALL ON written TO app")
                 .orThrow();
         write();
         assertThat(machines.get(1).run(STEP, "pgwatchdog", "doctor").output())
                 .containsPattern("\nreplication +ok");
+        production.assertHostFilesAreUnchanged();
     }
 
     @Test
@@ -140,7 +144,11 @@ class NewClusterIT {
 
     @Test
     @Order(3)
-    void switchoverIsOneCommand() {
+    void switchoverOfABusyPrimaryWithAHangingArchiveLeavesNoGap() {
+        int old = primary();
+        production.setArchiveHangs(old, true);
+        production.makeBusy(old);
+
         assertThat(sh(2, "pgwatchdog database switchover --to 0"))
                 .startsWith("backend 0 is the primary now");
 
@@ -149,6 +157,9 @@ class NewClusterIT {
         awaitRows();
         assertThat(machines.get(1).run("pgwatchdog", "database", "switchover", "--to", "7").exit())
                 .isEqualTo(1);
+        assertThat(machines.get(old).property(UNIT, "ActiveState")).isEqualTo("active");
+        production.setArchiveHangs(old, false);
+        production.awaitArchiveWithoutGap(0);
     }
 
     @Test
@@ -158,7 +169,7 @@ class NewClusterIT {
                 2,
                 """
                 systemctl stop %1$s; mv %2$s/pg_wal /tmp/log; mkdir %2$s/pg_wal
-                mount -t tmpfs -o size=300m,mode=700,uid=postgres tmpfs %2$s/pg_wal; cp -a /tmp/log/. %2$s/pg_wal
+                mount -t tmpfs -o size=400m,mode=700,uid=postgres tmpfs %2$s/pg_wal; cp -a /tmp/log/. %2$s/pg_wal
                 systemctl start %1$s; cat /dev/zero >%2$s/pg_wal/filler || :\
                 """
                         .formatted(UNIT, DATA));
@@ -175,7 +186,7 @@ class NewClusterIT {
                         && status.matches("(?s).*\n2 +pg3:5432 +down .*"));
 
         write();
-        sh(2, "rm " + DATA + "/pg_wal/filler");
+        sh(2, "rm " + DATA + "/pg_wal/filler; mount -o remount,size=1g " + DATA + "/pg_wal");
         sh(1, "pgwatchdog database follow 2");
         awaitCluster(0);
         awaitRows();
@@ -184,12 +195,13 @@ class NewClusterIT {
     @Test
     @Order(5)
     void emptyHostGetsACopy() {
-        sh(1, "systemctl stop " + UNIT + "; rm -r " + DATA + "/*");
+        sh(1, "systemctl stop " + UNIT + "; rm -r " + DATA + "/* " + TABLESPACE + "/*");
         awaitStatus(status -> status.contains("pgwatchdog database copy 1"));
 
         assertThat(sh(0, "pgwatchdog database copy 1"))
                 .isEqualTo("backend 1 streams from backend 0\n");
 
+        production.installHostFiles(1);
         awaitCluster(0);
         awaitRows();
     }
@@ -213,9 +225,36 @@ class NewClusterIT {
         awaitRows();
     }
 
-    /// As the `failover_command` of a native watchdog, and a script after it.
     @Test
     @Order(7)
+    void busyPrimaryThatCrashesWithUnsentWalIsRewound() {
+        int old = primary();
+        production.makeBusy(old);
+        write();
+        awaitRows();
+
+        sh(
+                old,
+                """
+                cd /; sql() { runuser -u postgres -- psql -XAtc "$1"; }
+                kill -STOP $(sql 'SELECT pid FROM pg_stat_replication')
+                sql 'INSERT INTO written SELECT generate_series(-1000, -1)'
+                systemctl kill -s KILL %s
+                """
+                        .formatted(UNIT));
+
+        awaitStatus(status -> status.matches("(?s).*\n[^" + old + "] +pg.:5432 +up +primary .*"));
+        write();
+        awaitCluster(primary());
+        awaitRows();
+        assertThat(sh(old, "ls " + DATA + "/..")).contains("main.diverged-");
+        production.assertHostFilesAreUnchanged();
+        production.awaitArchiveWithoutGap(primary());
+    }
+
+    /// As the `failover_command` of a native watchdog, and a script after it.
+    @Test
+    @Order(8)
     void commandsDoTheSameWithoutDaemons() {
         int old = primary();
         int next = (old + 1) % ALL.size();
@@ -311,21 +350,23 @@ class NewClusterIT {
                                 .map(Command::errors));
     }
 
-    /// Waits until each database has all rows.
+    /// Waits until each server has exactly the rows that were committed on the surviving history.
     private void awaitRows() {
+        String query =
+                "SELECT (SELECT string_agg(n::text, ',' ORDER BY n) FROM written), count(*), sum(n) FROM stock";
+        String expected =
+                IntStream.rangeClosed(1, rows)
+                                .mapToObj(Integer::toString)
+                                .collect(Collectors.joining(","))
+                        + "|100000|5000050000";
         for (SystemdHost machine : machines) {
-            Await.untilTrue(
-                    rows + " rows",
+            Await.until(
+                    "the rows " + expected + " on " + machine,
                     STEP,
                     () ->
-                            machine.runAs(
-                                            "postgres",
-                                            "psql",
-                                            "-Atc",
-                                            "SELECT count(*) FROM written")
-                                    .output()
-                                    .strip()
-                                    .equals("" + rows));
+                            Optional.of(machine.runAs("postgres", "psql", "-Atc", query))
+                                    .filter(answer -> !answer.output().strip().equals(expected))
+                                    .map(answer -> answer.output() + answer.errors()));
         }
     }
 
