@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -52,6 +53,10 @@ public final class FencedDatabases
 
     /// Those that this node is ending itself.
     private final SortedSet<Integer> ending = new TreeSet<>();
+
+    /// Those that were promoted beside the cluster's primary and have never had a permit. Once they have stopped, the higher
+    /// number of their timeline must not make that primary look outdated.
+    private final Set<Integer> neverPermitted = new TreeSet<>();
 
     private SortedSet<Integer> primaries = new TreeSet<>();
     private SortedMap<Integer, WalPosition> heldBack = new TreeMap<>();
@@ -130,15 +135,22 @@ public final class FencedDatabases
             if (primaries.contains(id)) {
                 running.add(new PrimaryRole(id, Timeline.newest(server.dataDirectory())));
             } else if (heldBack.containsKey(id)) {
-                held.add(new PrimaryRole(id, (int) heldBack.get(id).timeline()));
+                held.add(new PrimaryRole(id, permitted(id, (int) heldBack.get(id).timeline())));
             } else if (ended.containsKey(id)) {
                 held.add(new PrimaryRole(id, ended.get(id)));
             } else if (fence.isFormerPrimary(id)) {
                 // It was ended by an earlier process.
-                held.add(new PrimaryRole(id, Timeline.newest(server.dataDirectory())));
+                held.add(
+                        new PrimaryRole(
+                                id, permitted(id, Timeline.newest(server.dataDirectory()))));
             }
         }
         core.accept(new Event.DatabasesGuarded(all, running, held));
+    }
+
+    /// The timeline to report for a server that has stopped being a primary; zero stands for an unknown one.
+    private synchronized int permitted(int backend, int timeline) {
+        return neverPermitted.contains(backend) ? 0 : timeline;
     }
 
     // What the fence reports.
@@ -151,7 +163,7 @@ public final class FencedDatabases
     /// Takes note of the primaries that run now.
     ///
     /// @return those that have died since
-    private synchronized List<Integer> lostSince(SortedSet<Integer> backends) {
+    private synchronized List<Integer> lostSince(Set<Integer> backends) {
         List<Integer> lost =
                 servers.stream()
                         .filter(server -> primaries.contains(server.backend()))
@@ -160,6 +172,13 @@ public final class FencedDatabases
                         .filter(FencedDatabases::hasDied)
                         .map(PrimaryFence.Server::backend)
                         .toList();
+        if (!until.equals(MonotonicTime.ZERO)) {
+            for (int id : backends) {
+                if (!primaries.contains(id) && !allowed.contains(id)) {
+                    neverPermitted.add(id);
+                }
+            }
+        }
         primaries = new TreeSet<>(backends);
         ended.keySet().removeAll(backends);
         return lost;
@@ -188,6 +207,7 @@ public final class FencedDatabases
     public synchronized void permit(List<Integer> backends, MonotonicTime end) {
         allowed = backends;
         until = end;
+        neverPermitted.removeIf(id -> backends.contains(id) && primaries.contains(id));
         apply();
     }
 
@@ -223,7 +243,7 @@ public final class FencedDatabases
                         ending.remove(backend);
                         if (outcome.isFenced()) {
                             primaries.remove(backend);
-                            ended.put(backend, timeline);
+                            ended.put(backend, permitted(backend, timeline));
                         }
                     }
                     if (outcome.isFenced()) {
@@ -273,7 +293,11 @@ public final class FencedDatabases
             Thread.ofVirtual()
                     .name("resume-primary")
                     .start(() -> {
-                        Optional<String> failure = now.resumeAsPrimary(backend);
+                        Optional<String> failure =
+                                forgetIfOutdated(backend)
+                                        ? Optional.of(
+                                                "it has followed a later primary since it was one")
+                                        : now.resumeAsPrimary(backend);
                         failure.ifPresent(why ->
                                 LOG.error(
                                         "backend {} could not become the primary again: {}",
@@ -281,6 +305,22 @@ public final class FencedDatabases
                                         why));
                     });
         }
+    }
+
+    /// A server that this node once ended may be an ordinary standby by now. Promoting it would skip the comparison with the others.
+    ///
+    /// @return whether it is one
+    private boolean forgetIfOutdated(int backend) {
+        int timeline = timelineOf(backend);
+        synchronized (this) {
+            if (heldBack.containsKey(backend)
+                    || ended.getOrDefault(backend, timeline) >= timeline) {
+                return false;
+            }
+            ended.remove(backend);
+        }
+        report();
+        return true;
     }
 
     private synchronized @Nullable PrimaryFence current() {
