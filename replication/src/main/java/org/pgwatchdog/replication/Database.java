@@ -19,33 +19,18 @@ import org.pgwatchdog.replication.rules.WalHistory;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.SessionException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Carries out orders on one database: with its files and programs if it is on this host, otherwise by SQL as far as that
 /// goes. It decides nothing. Blocks, with a limit. Thread-safe.
 final class Database implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Database.class);
-
     /// Until a receiver has ended.
     private static final Duration CUT_OFF = Duration.ofSeconds(3);
-
-    /// For each order to promote; the next one waits again.
-    private static final Duration REPLAY = Duration.ofSeconds(2);
-
-    /// How long queries may delay the replay of a standby that is to be promoted.
-    private static final Duration QUERY_GRACE = Duration.ofMillis(500);
-
-    private static final Duration PROMOTION = Duration.ofSeconds(5);
-
-    /// A server that is no primary after this time has been restarted, and has forgotten the order.
-    private static final Duration PROMOTION_FORGOTTEN = Duration.ofMinutes(1);
 
     /// For a checkpoint, and for reading the sizes of all files.
     private static final Duration SLOW = Order.Kind.CHECKPOINT.limit().dividedBy(2);
 
     /// For a statement that writes a file.
-    private static final Duration WRITE = Duration.ofSeconds(3);
+    static final Duration WRITE = Duration.ofSeconds(3);
 
     /// From this version on PostgreSQL takes up a new `primary_conninfo` without a restart.
     private static final int RELOADS = 13;
@@ -59,10 +44,9 @@ final class Database implements AutoCloseable {
     private final Sql sql;
     private final Questions questions;
     private final Examination examination;
+    private final Promoter promoter;
     private final ReentrantLock changing = new ReentrantLock();
     private final AtomicLong failoverOrders = new AtomicLong();
-    private volatile boolean promoting;
-    private volatile long promotingSince;
     private volatile boolean repairing;
 
     /// PostgreSQL 12 has been told to receive from nobody, and shows that only after its next start.
@@ -80,6 +64,7 @@ final class Database implements AutoCloseable {
         this.sql = new Sql(this::logins, local.isPresent());
         this.questions = new Questions(plan, member.backend(), sql, this::managedConninfo);
         this.examination = new Examination(questions, local);
+        this.promoter = new Promoter(plan, this, sql, questions);
     }
 
     ReplicationPlan.Member member() {
@@ -144,24 +129,10 @@ final class Database implements AutoCloseable {
         if (repairing) {
             return Report.of(member.backend(), Report.State.REPAIRING);
         }
-        boolean wasPromoting = isPromoting();
-        Report report = examination.report();
-        if ((wasPromoting || isPromoting())
-                && (report.is(Report.State.STANDBY)
-                        || report.is(Report.State.STARTING)
-                        || report.is(Report.State.UNKNOWN))) {
-            return report.with(Report.State.PROMOTING);
-        }
-        if (wasPromoting) {
-            promoting = false;
-        }
+        Report report = promoter.observe(examination::report);
         return cutOffInFile && report.is(Report.State.STANDBY)
                 ? report.withoutSource(report.receiver().activity())
                 : report;
-    }
-
-    private boolean isPromoting() {
-        return promoting && Pace.since(promotingSince).compareTo(PROMOTION_FORGOTTEN) < 0;
     }
 
     /// Carries out an order that is for this database itself.
@@ -191,7 +162,11 @@ final class Database implements AutoCloseable {
                 case CUT_OFF -> change(this::cutOff);
                 case CATCH_UP -> change(() -> receiveFrom(upstream(order.other(), "")));
                 case FOLLOW -> change(() -> followSuccessor(order.other()));
-                case PROMOTE -> change(() -> promote(order.other()));
+                case PROMOTE ->
+                        change(() -> {
+                            promoter.promote(order.other());
+                            cutOffInFile = false;
+                        });
                 case REJOIN, COPY, REPLACE_PRIMARY, SWITCH_OVER ->
                         throw StepFailure.of(
                                 "no pgwatchdog on the host of backend "
@@ -255,7 +230,7 @@ final class Database implements AutoCloseable {
             try {
                 server().restartWithoutArchive();
             } finally {
-                promoting = false;
+                promoter.restartedWithoutArchive();
             }
         } else {
             demote();
@@ -357,83 +332,7 @@ final class Database implements AutoCloseable {
         return true;
     }
 
-    /// Only a standby that has replayed all is told to: a promotion that takes long cannot be called back.
-    ///
-    /// @param highestTimeline the highest number that another server is known to have used
-    private void promote(int highestTimeline) throws StepFailure, IOException, SessionException {
-        Report before = report();
-        if (before.is(Report.State.STARTING) && before.has(Flag.ISOLATED)) {
-            promoteWithoutSql();
-        } else if (!isPromoting() && !questions.isPrimary()) {
-            finishReplay(before);
-            if (local.isPresent()) {
-                if (before.has(Flag.ISOLATED)) {
-                    local.get().restoreArchiveAccess();
-                }
-                reserveTimelines(before.timeline(), highestTimeline);
-            }
-            promotingSince = System.nanoTime();
-            promoting = true;
-            try {
-                // Before the first checkpoint as a primary, which removes the log that the old one
-                // needs after its rewind.
-                makeSlots(plan.backends().stream().filter(id -> id != member.backend()).toList());
-            } catch (SessionException e) {
-                LOG.warn(
-                        "backend {} is promoted without slots: {}",
-                        member.backend(),
-                        e.getMessage());
-            }
-            try {
-                sql.ask("SELECT pg_promote(false)", WRITE);
-            } catch (SessionException e) {
-                promoting = !e.isStatementError();
-                throw e;
-            }
-        }
-        if (!Pace.until(PROMOTION, questions::isPrimary)) {
-            throw StepFailure.of("backend " + member.backend() + " is still being promoted");
-        }
-        promoting = false;
-        cutOffInFile = false;
-    }
-
-    /// A former primary that accepts no connections has all WAL that there is, so it needs no preparation.
-    private void promoteWithoutSql() throws StepFailure, IOException {
-        promotingSince = System.nanoTime();
-        promoting = true;
-        server().restoreArchiveAccess();
-        server().promote(PROMOTION);
-    }
-
-    private void finishReplay(Report before) throws StepFailure, IOException, SessionException {
-        if (before.has(Flag.NEEDS_RESTART)) {
-            restart(before);
-        } else if (before.has(Flag.REPLAY_PAUSED)) {
-            sql.ask("SELECT pg_wal_replay_resume()");
-        }
-        if (Pace.until(QUERY_GRACE, questions::hasReplayedAll)) {
-            return;
-        }
-        terminateQueries();
-        if (!Pace.until(REPLAY, questions::hasReplayedAll)) {
-            throw StepFailure.of("backend " + member.backend() + " is still replaying its WAL");
-        }
-    }
-
-    /// With an archive, PostgreSQL finds the numbers in use there, and a number that is missing in the archive would hide all
-    /// later timelines from a restore.
-    private void reserveTimelines(long own, long highest) throws StepFailure, SessionException {
-        if (highest > own && sql.ask("SHOW archive_mode").getFirst().getFirst().equals("off")) {
-            try {
-                server().reserveTimelines(own, highest);
-            } catch (IOException e) {
-                LOG.warn("backend {} may reuse a timeline ID: {}", member.backend(), e.toString());
-            }
-        }
-    }
-
-    private void makeSlots(List<Integer> standbys) throws SessionException {
+    void makeSlots(List<Integer> standbys) throws SessionException {
         String names =
                 standbys.stream()
                         .map(id -> Sql.literal(Slots.of(id)))

@@ -1,0 +1,149 @@
+package org.pgwatchdog.replication;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.pgwatchdog.replication.rules.Details.Flag;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.session.SessionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Promotes one standby, and remembers that a promotion is under way, which PostgreSQL does not show. Blocks, with a limit.
+/// Thread-safe, provided that one promotion runs at a time.
+final class Promoter {
+    private static final Logger LOG = LoggerFactory.getLogger(Promoter.class);
+
+    /// For each order to promote; the next one waits again.
+    private static final Duration REPLAY = Duration.ofSeconds(2);
+
+    /// How long queries may delay the replay of a standby that is to be promoted.
+    private static final Duration QUERY_GRACE = Duration.ofMillis(500);
+
+    private static final Duration PROMOTION = Duration.ofSeconds(5);
+
+    /// A server that is no primary after this time has been restarted, and has forgotten the order.
+    private static final Duration PROMOTION_FORGOTTEN = Duration.ofMinutes(1);
+
+    private final ReplicationPlan plan;
+    private final Database database;
+    private final Sql sql;
+    private final Questions questions;
+    private final int backend;
+    private volatile boolean promoting;
+    private volatile long promotingSince;
+
+    /// Whether the server was restarted because its `restore_command` hung, and has not streamed since.
+    private volatile boolean archiveHangs;
+
+    Promoter(ReplicationPlan plan, Database database, Sql sql, Questions questions) {
+        this.plan = plan;
+        this.database = database;
+        this.sql = sql;
+        this.questions = questions;
+        this.backend = questions.backend();
+    }
+
+    /// Takes a report, and gives it the state `PROMOTING` while a promotion is under way.
+    Report observe(Supplier<Report> examination) {
+        boolean wasPromoting = isPromoting();
+        Report report = examination.get();
+        if (report.receiver().streams()) {
+            archiveHangs = false;
+        }
+        if ((wasPromoting || isPromoting())
+                && (report.is(Report.State.STANDBY)
+                        || report.is(Report.State.STARTING)
+                        || report.is(Report.State.UNKNOWN))) {
+            return report.with(Report.State.PROMOTING);
+        }
+        if (wasPromoting) {
+            promoting = false;
+        }
+        return report;
+    }
+
+    private boolean isPromoting() {
+        return promoting && Pace.since(promotingSince).compareTo(PROMOTION_FORGOTTEN) < 0;
+    }
+
+    /// The restart has cancelled a promotion, and the next one must not use the archive.
+    void restartedWithoutArchive() {
+        promoting = false;
+        archiveHangs = true;
+    }
+
+    /// Only a standby that has replayed all is told to: a promotion that takes long cannot be called back.
+    ///
+    /// @param highestTimeline the highest number that another server is known to have used
+    void promote(int highestTimeline) throws StepFailure, IOException, SessionException {
+        Report before = database.report();
+        if (before.is(Report.State.STARTING) && before.has(Flag.ISOLATED)) {
+            promoteWithoutSql();
+        } else if (!isPromoting() && !questions.isPrimary()) {
+            finishReplay(before);
+            if (database.local().isPresent()) {
+                // The archive tells it which timeline IDs are in use.
+                if (!archiveHangs) {
+                    database.server().restoreArchiveAccess();
+                }
+                reserveTimelines(before.timeline(), highestTimeline);
+            }
+            promotingSince = System.nanoTime();
+            promoting = true;
+            try {
+                // Before the first checkpoint as a primary, which removes the log that the old one
+                // needs after its rewind.
+                database.makeSlots(plan.backends().stream().filter(id -> id != backend).toList());
+            } catch (SessionException e) {
+                LOG.warn("backend {} is promoted without slots: {}", backend, e.getMessage());
+            }
+            try {
+                sql.ask("SELECT pg_promote(false)", Database.WRITE);
+            } catch (SessionException e) {
+                promoting = !e.isStatementError();
+                throw e;
+            }
+        }
+        if (!Pace.until(PROMOTION, questions::isPrimary)) {
+            throw StepFailure.of("backend " + backend + " is still being promoted");
+        }
+        promoting = false;
+        archiveHangs = false;
+    }
+
+    /// A former primary that accepts no connections has all WAL that there is, so it needs no preparation.
+    private void promoteWithoutSql() throws StepFailure, IOException {
+        promotingSince = System.nanoTime();
+        promoting = true;
+        database.server().restoreArchiveAccess();
+        database.server().promote(PROMOTION);
+    }
+
+    private void finishReplay(Report before) throws StepFailure, IOException, SessionException {
+        if (before.has(Flag.NEEDS_RESTART)) {
+            database.restart(before);
+        } else if (before.has(Flag.REPLAY_PAUSED)) {
+            sql.ask("SELECT pg_wal_replay_resume()");
+        }
+        if (Pace.until(QUERY_GRACE, questions::hasReplayedAll)) {
+            return;
+        }
+        database.terminateQueries();
+        if (!Pace.until(REPLAY, questions::hasReplayedAll)) {
+            throw StepFailure.of("backend " + backend + " is still replaying its WAL");
+        }
+    }
+
+    /// With an archive, PostgreSQL finds the numbers in use there, and a number that is missing in the archive would hide all
+    /// later timelines from a restore.
+    private void reserveTimelines(long own, long highest) throws StepFailure, SessionException {
+        if (highest > own && sql.ask("SHOW archive_mode").getFirst().getFirst().equals("off")) {
+            try {
+                database.server().reserveTimelines(own, highest);
+            } catch (IOException e) {
+                LOG.warn("backend {} may reuse a timeline ID: {}", backend, e.toString());
+            }
+        }
+    }
+}
