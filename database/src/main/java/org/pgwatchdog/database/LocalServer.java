@@ -225,11 +225,32 @@ public final class LocalServer {
         overrides.add(more);
         long logged = log.length();
         CommandOutcome outcome = PostgresPrograms.of(data).start(log.target(), START_MAX);
-        if (!data.runs()) {
+        if (!data.runs() && more.isEmpty() && removeForeignTimelines()) {
+            start(mayResume, List.of(StartOverrides.NO_ARCHIVE));
+        } else if (!data.runs()) {
             throw new IOException(
                     log.lastError(logged).orElseGet(() -> PostgresPrograms.complaint(outcome)));
         }
         tidyAfterStart();
+    }
+
+    /// A standby heads for the newest timeline in the archive, and refuses to start if that one branched off before its own
+    /// position. It may be the timeline of a standby that was promoted by mistake. A running standby ignores such a timeline.
+    ///
+    /// @return whether the failed start has left the history file of such a timeline, which is now removed
+    private boolean removeForeignTimelines() throws IOException {
+        WalPosition position = controlData().position();
+        boolean found = false;
+        for (long timeline : new WalFiles(data).timelinesWithHistory()) {
+            if (timeline <= position.timeline()
+                    || TimelineHistory.leads(
+                            TimelineHistory.read(data, timeline), position, Long.MAX_VALUE)) {
+                break;
+            }
+            Files.delete(data.path().resolve(TimelineHistory.file(timeline)));
+            found = true;
+        }
+        return found;
     }
 
     /// Removes what only the start needed, whoever has started the server. It must be running.

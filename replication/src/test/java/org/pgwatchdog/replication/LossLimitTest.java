@@ -17,6 +17,8 @@ class LossLimitTest {
     void standbyThatWasPromotedByMistakeNeverWins() throws Exception {
         try (Trio trio = new Trio("synchronous_standby_names = 'ANY 1 (*)'").form()) {
             trio.paused = true;
+            // In place of wal_keep_size, which pg_rewind needs.
+            trio.sql(2, "SELECT pg_create_physical_replication_slot('keep', true)");
             trio.sql(2, "SELECT pg_promote()");
             trio.stop(2, "fast");
             trio.sh("touch d2/standby.signal");
@@ -36,6 +38,41 @@ class LossLimitTest {
             trio.awaitFollowing(0, 2);
             trio.awaitRows("1");
         }
+    }
+
+    @Test
+    void strayTimelineInTheArchiveKeepsNoStandbyFromStarting() throws Exception {
+        try (Trio trio = withArchive()) {
+            trio.paused = true;
+            trio.sql(2, "SELECT pg_promote()");
+            trio.until(
+                    "its history file", () -> trio.sh("ls archive").contains("00000002.history"));
+            trio.stop(2, "fast");
+            trio.sql(0, "INSERT INTO written VALUES (1); CHECKPOINT");
+            trio.until("the row", () -> trio.rows(1).equals("1"));
+            trio.sql(1, "CHECKPOINT");
+            trio.stop(1, "immediate");
+            trio.paused = false;
+
+            trio.leader().carryOut(Order.of(Order.Kind.COPY, 2));
+
+            trio.awaitFollowing(1, 2);
+            trio.sql(0, "INSERT INTO written VALUES (2)");
+            trio.awaitRows("1,2");
+            trio.stop(0, "immediate");
+            assertThat(trio.failOver(1).text()).startsWith("backend 1 is promoted, on timeline 3");
+            trio.awaitFollowing(0, 2);
+        }
+    }
+
+    private static Trio withArchive() throws Exception {
+        Trio trio =
+                new Trio(
+                        "archive_mode = on",
+                        "archive_command = 'cp %p ../archive/part.$$ && mv ../archive/part.$$ ../archive/%f'",
+                        "restore_command = 'cp ../archive/%f %p'");
+        trio.sh("mkdir archive");
+        return trio.form();
     }
 
     @Test
@@ -78,13 +115,7 @@ class LossLimitTest {
     /// The old primary has no checkpoint since its own promotion, so its control file does not show how far its data files are.
     @Test
     void formerPrimaryReplaysNothingFromTheArchiveBeforeItIsRewound() throws Exception {
-        try (Trio trio =
-                new Trio(
-                        "archive_mode = on",
-                        "archive_command = 'test ! -f ../archive/%f && cp %p ../archive/%f'",
-                        "restore_command = 'cp ../archive/%f %p'")) {
-            trio.sh("mkdir archive");
-            trio.form();
+        try (Trio trio = withArchive()) {
             trio.sql(0, "SELECT pg_logical_emit_message(false, '', '')");
             assertThat(trio.leader().carryOut(Order.of(Order.Kind.SWITCH_OVER, -1, 1)).failure())
                     .isEqualTo(Trouble.NONE);

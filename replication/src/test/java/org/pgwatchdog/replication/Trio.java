@@ -133,7 +133,12 @@ final class Trio implements AutoCloseable {
             server(id).orderCopy();
         }
         ALL.forEach(this::startNode);
-        awaitFollowing(1, 2);
+        try {
+            awaitFollowing(1, 2);
+        } catch (AssertionError e) {
+            close();
+            throw e;
+        }
         return this;
     }
 
@@ -359,6 +364,9 @@ final class Trio implements AutoCloseable {
 
     @Override
     public void close() throws Exception {
+        if (!Files.exists(home)) {
+            return;
+        }
         nodes.values().forEach(Replication::close);
         sh(
                 "for data in d?; do pg_ctl -D $data -w -m immediate stop >/dev/null 2>&1 || :; done; rm -rf \"$PWD\"");
