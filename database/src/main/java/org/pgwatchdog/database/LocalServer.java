@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -223,34 +224,32 @@ public final class LocalServer {
         }
         overrides.add(StandbyStart.overrides(data));
         overrides.add(more);
-        long logged = log.length();
-        CommandOutcome outcome = PostgresPrograms.of(data).start(log.target(), START_MAX);
-        if (!data.runs() && more.isEmpty() && removeForeignTimelines()) {
-            start(mayResume, List.of(StartOverrides.NO_ARCHIVE));
-        } else if (!data.runs()) {
-            throw new IOException(
-                    log.lastError(logged).orElseGet(() -> PostgresPrograms.complaint(outcome)));
+        Optional<String> failure = attemptStart();
+        if (failure.isPresent()) {
+            List<String> remedies = new ArrayList<>(StandbyStart.raisedLimits(data));
+            if (StandbyStart.removeForeignTimelines(data)) {
+                remedies.add(StartOverrides.NO_ARCHIVE);
+            }
+            overrides.add(remedies);
+            failure = remedies.isEmpty() ? failure : attemptStart();
+        }
+        if (failure.isPresent()) {
+            throw new IOException(failure.get());
         }
         tidyAfterStart();
     }
 
-    /// A standby heads for the newest timeline in the archive, and refuses to start if that one branched off before its own
-    /// position. It may be the timeline of a standby that was promoted by mistake. A running standby ignores such a timeline.
-    ///
-    /// @return whether the failed start has left the history file of such a timeline, which is now removed
-    private boolean removeForeignTimelines() throws IOException {
-        WalPosition position = controlData().position();
-        boolean found = false;
-        for (long timeline : new WalFiles(data).timelinesWithHistory()) {
-            if (timeline <= position.timeline()
-                    || TimelineHistory.leads(
-                            TimelineHistory.read(data, timeline), position, Long.MAX_VALUE)) {
-                break;
-            }
-            Files.delete(data.path().resolve(TimelineHistory.file(timeline)));
-            found = true;
+    /// @return why it does not run
+    private Optional<String> attemptStart() throws IOException {
+        // The systemd unit would restart a server that has been started meanwhile.
+        if (data.runs()) {
+            return Optional.empty();
         }
-        return found;
+        long logged = log.length();
+        CommandOutcome outcome = PostgresPrograms.of(data).start(log.target(), START_MAX);
+        return data.runs()
+                ? Optional.empty()
+                : log.lastError(logged).or(() -> Optional.of(PostgresPrograms.complaint(outcome)));
     }
 
     /// Removes what only the start needed, whoever has started the server. It must be running.

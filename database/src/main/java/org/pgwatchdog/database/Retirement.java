@@ -127,6 +127,9 @@ final class Retirement {
         }
         List<String> lines = Limited.answer(overrides, DISK_MAX).orElse(StartOverrides.ISOLATION);
         inTime(() -> new StartOverrides(data).add(lines));
+        if (data.runs()) {
+            return new Outcome.RunsAsStandby();
+        }
         CommandOutcome start = programs.start(server.log(), START_MAX);
         if (data.role() == DataDirectory.Role.STANDBY) {
             return new Outcome.RunsAsStandby();

@@ -16,11 +16,15 @@ record ServerSettings(DataDirectory data) {
 
     /// The value of one parameter, in its base unit.
     ///
+    /// @param assignments further settings, each as `name=value`
     /// @throws IOException if the configuration has an error, which the message names
-    String value(String name) throws IOException {
+    String value(String name, String... assignments) throws IOException {
+        List<String> words = withOptions("-C", name);
+        for (String assignment : assignments) {
+            words.addAll(List.of("-c", assignment));
+        }
         // Warnings about the configuration come before the value.
-        String printed =
-                PostgresPrograms.of(data).run("postgres", withOptions("-C", name), "", LIMIT);
+        String printed = PostgresPrograms.of(data).run("postgres", words, "", LIMIT);
         return printed.lines().reduce((_, later) -> later).orElse("");
     }
 

@@ -58,10 +58,41 @@ public final class StandbyStart {
                         && !Files.exists(data.path().resolve("backup_label")));
     }
 
-    /// The lines that the next start needs. The server may still be running.
+    /// The lines that the next start needs in order to be safe. The server may still be running.
     static List<String> overrides(DataDirectory data) throws IOException {
         List<String> lines =
                 new ArrayList<>(wasPrimary(data) ? StartOverrides.ISOLATION : List.of());
+        ServerSettings settings = new ServerSettings(data);
+        if (hasNoRecoveryTarget(settings)) {
+            return lines;
+        }
+        try {
+            for (Map.Entry<String, String> target : RECOVERY_DEFAULTS.entrySet()) {
+                if (!settings.value(target.getKey()).equals(target.getValue())) {
+                    lines.add(StartOverrides.line(target.getKey(), target.getValue()));
+                }
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot read the settings; the start will fail with the reason", e);
+        }
+        return lines;
+    }
+
+    /// The usual case, with two runs of `postgres` instead of six: it refuses a second recovery target beside the one given here.
+    private static boolean hasNoRecoveryTarget(ServerSettings settings) {
+        try {
+            return settings.value("recovery_target_timeline", "recovery_target=immediate")
+                            .equals("latest")
+                    && settings.value("recovery_target").isEmpty();
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /// The lines that raise the parameters which are too low for its WAL. Such a start fails at once and does no harm, so they
+    /// are looked for only afterwards.
+    static List<String> raisedLimits(DataDirectory data) {
+        List<String> lines = new ArrayList<>();
         ServerSettings settings = new ServerSettings(data);
         try {
             for (Map.Entry<String, Long> limit :
@@ -70,14 +101,28 @@ public final class StandbyStart {
                     lines.add(StartOverrides.line(limit.getKey(), limit.getValue().toString()));
                 }
             }
-            for (Map.Entry<String, String> target : RECOVERY_DEFAULTS.entrySet()) {
-                if (!settings.value(target.getKey()).equals(target.getValue())) {
-                    lines.add(StartOverrides.line(target.getKey(), target.getValue()));
-                }
-            }
         } catch (IOException | NumberFormatException e) {
-            LOG.debug("cannot read the settings; the start will fail with the reason", e);
+            LOG.debug("cannot read the settings, which may be why the start has failed", e);
         }
         return lines;
+    }
+
+    /// A standby heads for the newest timeline in the archive, and refuses to start if that one branched off before its own
+    /// position. It may be the timeline of a standby that was promoted by mistake. A running standby ignores such a timeline.
+    ///
+    /// @return whether a failed start has left the history file of such a timeline, which is now removed
+    static boolean removeForeignTimelines(DataDirectory data) throws IOException {
+        WalPosition position = PostgresPrograms.of(data).controlData().position();
+        boolean found = false;
+        for (long timeline : new WalFiles(data).timelinesWithHistory()) {
+            List<WalPosition> history = TimelineHistory.read(data, timeline);
+            if (timeline <= position.timeline()
+                    || TimelineHistory.leads(history, position, Long.MAX_VALUE)) {
+                break;
+            }
+            Files.delete(data.path().resolve(TimelineHistory.file(timeline)));
+            found = true;
+        }
+        return found;
     }
 }
