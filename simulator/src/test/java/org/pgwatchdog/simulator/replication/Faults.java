@@ -141,7 +141,7 @@ final class Faults {
         }
     }
 
-    /// Only in a cluster that is well, and only once. The primary must go on, or the new timeline would be a harmless successor.
+    /// Only in a cluster that is well, and only once. The primary goes on for a while, and then fails.
     private void promoteByMistake(SimPostgres database) {
         int primary = world.cluster.primary();
         if (!strayed
@@ -153,6 +153,7 @@ final class Faults {
                 && world.databases.get(primary).isPrimary()) {
             strayed = true;
             database.strayOff();
+            world.after(world.chance.between(300, 30_000), () -> strike(Kind.POWER_LOSS, primary));
         }
     }
 

@@ -1,6 +1,8 @@
 package org.pgwatchdog.simulator.replication;
 
-import org.pgwatchdog.replication.rules.Details;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Report.Receiver;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -39,7 +41,8 @@ enum Mutant {
             case IGNORES_SYNCHRONOUS_STANDBYS -> with(report, report.receiver(), "");
             case OVERLOOKS_A_PROMOTION ->
                     report.is(State.PROMOTING) ? report.with(State.AWAITS_COPY) : report;
-            case RANKS_BY_TIMELINE_NUMBER -> report.with(Details.NONE).with(Trouble.NONE);
+            case RANKS_BY_TIMELINE_NUMBER ->
+                    containingAllEarlierTimelines(report).with(Trouble.NONE);
             case PROMOTES_DESPITE_A_KNOWN_PROBLEM -> report.with(Trouble.NONE);
             default -> report;
         };
@@ -50,6 +53,14 @@ enum Mutant {
         return this == TAKES_A_SHUTDOWN_FOR_A_CRASH && report.is(State.STOPPED)
                 ? report.with(State.CRASHED_STANDBY)
                 : report;
+    }
+
+    private static Report containingAllEarlierTimelines(Report report) {
+        List<WalPosition> history =
+                LongStream.range(1, report.timeline())
+                        .mapToObj(timeline -> new WalPosition(timeline, Long.MAX_VALUE))
+                        .toList();
+        return report.with(report.details().withHistory(history));
     }
 
     private static Report with(Report report, Receiver receiver, String synchronousNames) {

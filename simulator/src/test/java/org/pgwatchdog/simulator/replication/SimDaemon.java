@@ -223,7 +223,7 @@ final class SimDaemon {
         after(
                 world.chance.between(100, 1500),
                 () -> {
-                    database.start(true);
+                    database.startAsStandby();
                     await(
                             30_000,
                             () -> database.answers() || database.phase != SimPostgres.Phase.RUNNING,

@@ -211,7 +211,7 @@ final class SimKeeper {
 
     private void start(Consumer<Trouble> end) {
         world.checker.startedByKeeper(database.id);
-        boolean runs = database.start(true);
+        boolean runs = database.startAsStandby();
         daemon.after(
                 200,
                 () ->
@@ -267,7 +267,7 @@ final class SimKeeper {
                     if (database.phase == SimPostgres.Phase.REPAIRING) {
                         database.phase = SimPostgres.Phase.STOPPED;
                     }
-                    database.start(true);
+                    database.startAsStandby();
                     end.accept(result);
                 };
         daemon.after(

@@ -325,12 +325,21 @@ final class SimPostgres {
 
     /// Starts it unless it cannot, and says whether it runs.
     boolean start(boolean asStandby) {
+        return start(asStandby, true);
+    }
+
+    /// Starts it as pgwatchdog does, which tries again without the archive.
+    boolean startAsStandby() {
+        return start(true, true) || start(true, false);
+    }
+
+    private boolean start(boolean asStandby, boolean withArchive) {
         if ((phase == Phase.STOPPED || phase == Phase.CRASHED) && !damaged) {
             if (asStandby) {
                 markStandby();
             }
             hasClients &= !standby;
-            if (!diskFull && !isMisconfigured() && !refusesArchivedTimeline()) {
+            if (!diskFull && !isMisconfigured() && !(withArchive && refusesArchivedTimeline())) {
                 awaitsRestart = false;
                 phase = Phase.RUNNING;
                 replayed = standby ? Math.max(checkpoint, end - 100) : end;
