@@ -254,7 +254,9 @@ public final class Upkeep {
 
     /// The first timeline is never given twice.
     private void noteRivalry(Report own, Report source) {
-        if (own.is(State.PRIMARY) || own.is(State.CRASHED_PRIMARY) || own.has(Flag.ISOLATED)) {
+        // An isolated server that is not ahead can also be a file system snapshot of the primary.
+        boolean ahead = own.has(Flag.ISOLATED) && source.is(State.PRIMARY) && !source.hasAllOf(own);
+        if (own.is(State.PRIMARY) || own.is(State.CRASHED_PRIMARY) || ahead) {
             written = own.timeline();
         } else if (streamed || own.is(State.EMPTY)) {
             written = 0;

@@ -217,6 +217,14 @@ final class UpkeepTest {
     }
 
     @Test
+    void aSnapshotOfThePrimaryFollowsUnlessItHasMoreWal() {
+        assertThat(during(5, flagged(Flag.ISOLATED, down(1, State.STARTING, 2, 150))))
+                .containsExactly(Step.FOLLOW);
+        assertThat(during(5, flagged(Flag.ISOLATED, down(1, State.STARTING, 2, 250)))).isEmpty();
+        assertThat(upkeep.trouble().code()).isEqualTo(Code.SECOND_PRIMARY);
+    }
+
+    @Test
     void aDivergedStandbyThatDoesNotStartIsRewound() {
         Report crashed = down(1, State.CRASHED_STANDBY, 1, 150);
         assertThat(during(2, crashed)).containsExactly(Step.START);
