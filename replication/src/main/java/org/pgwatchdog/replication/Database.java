@@ -283,7 +283,11 @@ final class Database implements AutoCloseable {
 
     /// Whether it is a former primary that has not been compared with the current one yet.
     boolean isIsolated() {
-        return local.isPresent() && report().has(Flag.ISOLATED);
+        try {
+            return local.isPresent() && local.get().isIsolated();
+        } catch (IOException _) {
+            return true;
+        }
     }
 
     /// Points a standby at a source.
@@ -292,8 +296,7 @@ final class Database implements AutoCloseable {
                 local.isPresent()
                         ? local.get().data().version()
                         : questions.report().server().version();
-        boolean released =
-                local.isPresent() && local.get().isIsolated() && !upstream.conninfo().isEmpty();
+        boolean released = isIsolated() && !upstream.conninfo().isEmpty();
         boolean changed = write(upstream);
         if ((version < RELOADS && (changed || !runsWith(upstream)))
                 || (version < RELOADS_RESTORE_COMMAND && released)) {
