@@ -15,7 +15,6 @@ import org.pgwatchdog.command.CommandOutcome;
 /// replayed everything, or there may have been no checkpoint since a promotion.
 record CrashRecovery(DataDirectory data) {
     private static final Duration LIMIT = Duration.ofDays(1);
-    private static final Duration READING_LIMIT = Duration.ofSeconds(10);
 
     /// `DB_SHUTDOWNED`: the last WAL record is the checkpoint that `pg_control` names.
     private static final int SHUT_DOWN_AS_PRIMARY = 1;
@@ -27,7 +26,7 @@ record CrashRecovery(DataDirectory data) {
     ///
     /// @param ancestors the history of the primary's timeline
     boolean hasDiverged(long primaryTimeline, List<WalPosition> ancestors) throws IOException {
-        long timeline = PostgresPrograms.of(data).controlData().position().timeline();
+        long timeline = ControlData.of(data).position().timeline();
         if (timeline == primaryTimeline) {
             return false;
         }
@@ -46,7 +45,7 @@ record CrashRecovery(DataDirectory data) {
             return;
         }
         PostgresPrograms programs = PostgresPrograms.of(data);
-        checkConsistency(programs.controlData().position());
+        checkConsistency(ControlData.of(data).position());
         List<String> words = arguments(programs);
         try {
             // Single-user mode refuses standby.signal, and with recovery.signal it would promote.
@@ -79,9 +78,7 @@ record CrashRecovery(DataDirectory data) {
     }
 
     private List<String> arguments(PostgresPrograms programs) throws IOException {
-        String control =
-                programs.run(
-                        "pg_controldata", List.of("-D", data.path().toString()), "", READING_LIMIT);
+        String control = programs.printControlData();
         List<String> settings =
                 List.of(
                         // The checkpoints must not remove any segment or its archive status.

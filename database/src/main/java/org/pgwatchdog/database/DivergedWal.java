@@ -52,7 +52,7 @@ public record DivergedWal(
                 Disk.copy(file.toRealPath(), copy);
             }
         }
-        long timeline = PostgresPrograms.of(data).controlData().position().timeline();
+        long timeline = ControlData.of(data).position().timeline();
         long end = new WalFiles(data).end(timeline).orElse(divergence.offset());
         Disk.note(
                 directory.resolve("README"),

@@ -1,7 +1,6 @@
 package org.pgwatchdog.database;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,11 +34,7 @@ public final class LocalServer {
     private final ServerLog log;
     private final StopNote stopNote;
     private final StartOverrides overrides;
-    private volatile @Nullable Recorded recorded;
     private @Nullable Reading reading;
-
-    /// What `pg_controldata` printed for this content of `pg_control`.
-    private record Recorded(ByteBuffer file, ControlData data) {}
 
     private record Reading(Future<Condition> task, long begun) {}
 
@@ -130,23 +125,13 @@ public final class LocalServer {
 
     /// How far its WAL goes, by its files. Blocks for a few seconds at most.
     public StoredWal storedWal() throws IOException {
-        return Limited.files(QUESTION_MAX, () -> StoredWal.read(data, controlData().position()));
+        return Limited.files(
+                QUESTION_MAX, () -> StoredWal.read(data, ControlData.of(data).position()));
     }
 
     /// The values that `max_connections` and similar parameters must at least have for it to replay its WAL.
     public Map<String, Long> requiredLimits() throws IOException {
-        return controlData().limits();
-    }
-
-    private ControlData controlData() throws IOException {
-        ByteBuffer file =
-                ByteBuffer.wrap(Files.readAllBytes(data.path().resolve("global/pg_control")));
-        Recorded last = recorded;
-        if (last == null || !last.file().equals(file)) {
-            last = new Recorded(file, PostgresPrograms.of(data).controlData());
-            recorded = last;
-        }
-        return last.data();
+        return ControlData.of(data).limits();
     }
 
     private Condition read() throws IOException {

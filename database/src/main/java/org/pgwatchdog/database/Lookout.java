@@ -168,9 +168,7 @@ final class Lookout {
                             : ServerList.Last.FORMER);
         } else if (server.standby().isPresent()) {
             if (server.data().isHeldBack()) {
-                heldBack.put(
-                        server.backend(),
-                        PostgresPrograms.of(server.data()).controlData().position());
+                heldBack.put(server.backend(), ControlData.of(server.data()).position());
             }
             list.remove(server.data());
         } else if (!server.isAllowed()) {

@@ -109,10 +109,9 @@ final class PostgresPrograms {
         }
     }
 
-    /// What `pg_controldata` says.
-    ControlData controlData() throws IOException {
-        return ControlData.parse(
-                run("pg_controldata", List.of("-D", data.path().toString()), "", READING_MAX));
+    /// What `pg_controldata` prints.
+    String printControlData() throws IOException {
+        return run("pg_controldata", List.of("-D", data.path().toString()), "", READING_MAX);
     }
 
     /// Runs one of them to its end.

@@ -95,8 +95,7 @@ public final class StandbyStart {
         List<String> lines = new ArrayList<>();
         ServerSettings settings = new ServerSettings(data);
         try {
-            for (Map.Entry<String, Long> limit :
-                    PostgresPrograms.of(data).controlData().limits().entrySet()) {
+            for (Map.Entry<String, Long> limit : ControlData.of(data).limits().entrySet()) {
                 if (Long.parseLong(settings.value(limit.getKey())) < limit.getValue()) {
                     lines.add(StartOverrides.line(limit.getKey(), limit.getValue().toString()));
                 }
@@ -112,7 +111,7 @@ public final class StandbyStart {
     ///
     /// @return whether a failed start has left the history file of such a timeline, which is now removed
     static boolean removeForeignTimelines(DataDirectory data) throws IOException {
-        WalPosition position = PostgresPrograms.of(data).controlData().position();
+        WalPosition position = ControlData.of(data).position();
         boolean found = false;
         for (long timeline : new WalFiles(data).timelinesWithHistory()) {
             List<WalPosition> history = TimelineHistory.read(data, timeline);
