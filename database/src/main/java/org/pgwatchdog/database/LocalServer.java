@@ -188,8 +188,13 @@ public final class LocalServer {
     /// Whether its startup process has been waiting for one `restore_command` for longer than this.
     public boolean waitsForArchive(Duration limit) throws IOException {
         return data.postmaster()
-                .filter(it -> RestoreCommands.runsLongerThan(it, limit))
+                .filter(it -> StartupProcess.waitsForCommand(it, limit))
                 .isPresent();
+    }
+
+    /// Whether its replay waits for a query, by the title of its startup process.
+    public boolean waitsForQuery() throws IOException {
+        return data.postmaster().filter(StartupProcess::waitsForQuery).isPresent();
     }
 
     private void start(boolean mayResume, List<String> more) throws IOException {
@@ -210,13 +215,23 @@ public final class LocalServer {
         overrides.add(StandbyStart.overrides(data));
         overrides.add(more);
         Optional<String> failure = attemptStart();
-        if (failure.isPresent()) {
-            List<String> remedies = new ArrayList<>(StandbyStart.raisedLimits(data));
-            if (StandbyStart.removeForeignTimelines(data)) {
-                remedies.add(StartOverrides.NO_ARCHIVE);
+        List<String> remedies =
+                new ArrayList<>(failure.isPresent() ? StandbyStart.raisedLimits(data) : List.of());
+        Map<Path, String> foreign = StandbyStart.foreignTimelines(data);
+        if (!foreign.isEmpty()) {
+            stop();
+            for (Path file : foreign.keySet()) {
+                Files.deleteIfExists(file);
             }
+            remedies.add(StartOverrides.NO_ARCHIVE);
+        }
+        if (!remedies.isEmpty()) {
             overrides.add(remedies);
-            failure = remedies.isEmpty() ? failure : attemptStart();
+            failure = attemptStart();
+        }
+        // They keep a later promotion from choosing the same timeline ID.
+        for (Map.Entry<Path, String> file : foreign.entrySet()) {
+            Disk.note(file.getKey(), file.getValue());
         }
         if (failure.isPresent()) {
             throw new IOException(failure.get());

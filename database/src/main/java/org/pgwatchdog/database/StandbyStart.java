@@ -1,11 +1,13 @@
 package org.pgwatchdog.database;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,21 +108,21 @@ public final class StandbyStart {
         return lines;
     }
 
-    /// A standby heads for the newest timeline in the archive, and refuses to start if that one branched off before its own
-    /// position. It may be the timeline of a standby that was promoted by mistake. A running standby ignores such a timeline.
+    /// A starting standby heads for the newest timeline in the archive. If that one branched off before its own position, the start
+    /// fails or never ends. It may be the timeline of a standby that was promoted by mistake. A running standby ignores it.
     ///
-    /// @return whether a failed start has left the history file of such a timeline, which is now removed
-    static boolean removeForeignTimelines(DataDirectory data) throws IOException {
+    /// @return the history files of such timelines that a start has fetched, with their contents
+    static Map<Path, String> foreignTimelines(DataDirectory data) throws IOException {
         WalPosition position = ControlData.of(data).position();
-        boolean found = false;
+        Map<Path, String> found = new TreeMap<>();
         for (long timeline : new WalFiles(data).timelinesWithHistory()) {
             List<WalPosition> history = TimelineHistory.read(data, timeline);
             if (timeline <= position.timeline()
                     || TimelineHistory.leads(history, position, Long.MAX_VALUE)) {
                 break;
             }
-            Files.delete(data.path().resolve(TimelineHistory.file(timeline)));
-            found = true;
+            Path file = data.path().resolve(TimelineHistory.file(timeline));
+            found.put(file, Files.readString(file, StandardCharsets.ISO_8859_1));
         }
         return found;
     }

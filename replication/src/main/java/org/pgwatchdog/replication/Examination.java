@@ -128,6 +128,12 @@ record Examination(Questions questions, Optional<LocalServer> local) {
                 }
             }
         }
+        // PostgreSQL 12 has no wait event for a conflict over a snapshot.
+        if (report.server().version() == 12
+                && report.server().replayed() < report.position().offset()
+                && server.waitsForQuery()) {
+            return report.with(details.with(Flag.REPLAY_BLOCKED));
+        }
         boolean idle = !report.receiver().streams() && !report.has(Flag.ISOLATED);
         return idle && server.waitsForArchive(RESTORE_MAX)
                 ? report.with(details.with(Flag.RESTORE_HANGS))

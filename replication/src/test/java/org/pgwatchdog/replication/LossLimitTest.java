@@ -48,9 +48,10 @@ class LossLimitTest {
             trio.until(
                     "its history file", () -> trio.sh("ls archive").contains("00000002.history"));
             trio.stop(2, "fast");
-            trio.sql(0, "INSERT INTO written VALUES (1); CHECKPOINT");
-            trio.until("the row", () -> trio.rows(1).equals("1"));
-            trio.sql(1, "CHECKPOINT");
+            trio.sql(0, "INSERT INTO written VALUES (1)");
+            String checkpoint = "CHECKPOINT; SELECT checkpoint_lsn FROM pg_control_checkpoint()";
+            String last = trio.sql(0, checkpoint);
+            trio.until("a restartpoint", () -> trio.sql(1, checkpoint).equals(last));
             trio.stop(1, "immediate");
             trio.paused = false;
 

@@ -369,7 +369,15 @@ final class Trio implements AutoCloseable {
         }
         nodes.values().forEach(Replication::close);
         sh(
-                "for data in d?; do pg_ctl -D $data -w -m immediate stop >/dev/null 2>&1 || :; done; rm -rf \"$PWD\"");
+                // A keeper may still be in the middle of a restart.
+                """
+                for attempt in 1 2 3 4 5; do
+                    for data in d?; do pg_ctl -D $data -w -m immediate stop >/dev/null 2>&1 || :; done
+                    rm -rf "$PWD" && exit
+                    sleep 1
+                done
+                exit 1
+                """);
     }
 
     /// The cluster as one node sees it.
