@@ -134,6 +134,9 @@ final class Databases implements AutoCloseable {
         }
         Report own = database.report();
         Reply source = send(Order.of(Order.Kind.INSPECT, order.other()));
+        if (order.kind() == Order.Kind.CATCH_UP) {
+            return own.timeline() == source.report().timeline() && source.report().hasAllOf(own);
+        }
         return source.report().is(Report.State.PRIMARY)
                 && own.timeline() != source.report().timeline()
                 && !source.history().hasLeft(own, source.report());

@@ -408,7 +408,7 @@ public final class Succession {
                                 one.hasAllOf(furthest)
                                         || (canCatchUp
                                                 && !one.has(Flag.RELOAD_FAILS)
-                                                && !one.has(Flag.ISOLATED)))
+                                                && mayCatchUp(one)))
                         .max(
                                 // The same one is chosen again if the answer to the order is lost.
                                 Comparator.comparing(this::isForced)
@@ -434,6 +434,11 @@ public final class Succession {
         }
         promoted = id;
         return new Step.Promote(id);
+    }
+
+    /// A former primary stays isolated, unless the cluster wants it back. Only its host may have the permit to write then.
+    private boolean mayCatchUp(Report one) {
+        return !one.has(Flag.ISOLATED) || one.backend() == wish.preferred();
     }
 
     private static String mayBePrimary(Report one) {

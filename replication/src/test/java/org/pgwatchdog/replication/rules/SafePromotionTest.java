@@ -130,6 +130,13 @@ final class SafePromotionTest {
     }
 
     @Test
+    void aPrimaryThatWasRestoredFromASnapshotCatchesUpBeforeItIsPromoted() {
+        succession = new Succession(NAMES, new Succession.Wish(-1, 0, false, primary(0, 1, 500)));
+        assertThat(next(flagged(Flag.ISOLATED, cutOff(0, 1, 300)), cutOff(1, 1, 500)))
+                .isEqualTo(new Step.CatchUp(0, 1));
+    }
+
+    @Test
     void aSwitchoverLosesNothing() {
         succession.planned();
         assertThat(reason(next(silent(0), cutOff(1, 1, 499)))).contains("must lose nothing");
