@@ -121,8 +121,11 @@ class ChangedSettingsTest {
                     .contains("postgresql.auto.conf");
             trio.awaitWarning(0, Code.ARCHIVER_FAILING);
             trio.sh(
-                    "for data in d?; do echo 'statement_timeout = 1' >>$data/postgresql.conf; pg_ctl -D $data reload; done");
+                    "for data in d?; do echo 'statement_timeout = 100' >>$data/postgresql.conf; pg_ctl -D $data reload; done");
 
+            try (Sql session = trio.session(0)) {
+                assertThat(session.ask("SELECT pg_sleep(0.3)")).hasSize(1);
+            }
             Reply reply = trio.leader().carryOut(Order.of(Order.Kind.SWITCH_OVER, -1, 1));
 
             assertThat(reply.failure()).isEqualTo(Trouble.NONE);

@@ -30,6 +30,7 @@ import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.testing.FreePorts;
 
@@ -178,6 +179,20 @@ final class Trio implements AutoCloseable {
     Upstream asOwner(int id) {
         return new Upstream(
                 "host=%s port=%d dbname=postgres".formatted(home, ports.get(id)), "", "");
+    }
+
+    /// A session such as pgwatchdog has with a server of its own host.
+    Sql session(int id) throws IOException {
+        String owner = Files.getOwner(data(id)).getName();
+        LoginTarget login =
+                new LoginTarget(
+                        home.toString(),
+                        ports.get(id),
+                        "postgres",
+                        owner,
+                        PoolPassword.NONE,
+                        "test");
+        return new Sql(() -> List.of(login), false);
     }
 
     Path data(int id) {
