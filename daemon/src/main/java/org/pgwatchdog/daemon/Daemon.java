@@ -156,7 +156,14 @@ public final class Daemon {
                         controlHandler);
         this.databases =
                 new FencedDatabases(
-                        serversToFence(settings), clock, this::offer, bridge::serverDied);
+                        serversToFence(settings),
+                        clock,
+                        this::offer,
+                        bridge::serverDied,
+                        id ->
+                                bridge.replication()
+                                        .filter(managed -> !managed.wasToldToPromote(id))
+                                        .isPresent());
         bridge.onPrimarySilent(databases::primarySilent);
         this.stack = stackFor(options, controlHandler);
         this.watches =

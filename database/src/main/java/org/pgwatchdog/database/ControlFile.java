@@ -22,6 +22,7 @@ public record ControlFile(String systemId, int state, WalPosition checkpoint) {
     private static final int SHUT_DOWN_IN_RECOVERY = 2;
     private static final int SHUTTING_DOWN = 3;
     private static final int IN_CRASH_RECOVERY = 4;
+    private static final int IN_ARCHIVE_RECOVERY = 5;
     private static final int IN_PRODUCTION = 6;
 
     static ControlFile of(Path dataDirectory) throws IOException {
@@ -47,6 +48,11 @@ public record ControlFile(String systemId, int state, WalPosition checkpoint) {
     /// Whether the server has replayed no other server's WAL since it last ran as a primary.
     boolean isOfPrimary() {
         return isPrimaryAtWork() || state == SHUT_DOWN || state == IN_CRASH_RECOVERY;
+    }
+
+    /// Whether it runs as a standby and has completed any crash recovery.
+    boolean isInArchiveRecovery() {
+        return state == IN_ARCHIVE_RECOVERY;
     }
 
     /// Whether it has started as a primary, and has not shut down yet.

@@ -261,8 +261,8 @@ public final class LocalServer {
         overrides.removeAllButIsolation();
     }
 
-    /// Gives it its `restore_command` back, and ends the isolation of a former primary. Call this only if it streams from the
-    /// primary, or if it is or is about to be the primary itself.
+    /// Gives it its `restore_command` back, and ends the isolation of a former primary. Call this for a former primary
+    /// only if it streams from the primary, or if it is or is about to be the primary itself.
     public void restoreArchiveAccess() throws IOException {
         if (overrides.exist()) {
             overrides.removeAll();
@@ -276,6 +276,11 @@ public final class LocalServer {
     /// @param highest the highest number that any server is known to have used
     public void reserveTimelines(long own, long highest) throws IOException {
         new TimelineReservation(data).reserve(own, highest);
+    }
+
+    /// Whether `pg_ctl` would promote it now. It refuses while a former primary is in crash recovery.
+    public boolean acceptsPromotion() throws IOException {
+        return data.control().isInArchiveRecovery();
     }
 
     /// Promotes a standby that does not accept connections, and waits a while for the result.

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -31,6 +32,18 @@ public final class Timeline {
             }
             return newest;
         } catch (IOException | RuntimeException _) { // A directory may end in the middle.
+            return 0;
+        }
+    }
+
+    /// The timeline from which the newest one has branched off; 0 if there is none or the WAL cannot be read.
+    public static int beforeNewest(Path dataDirectory) {
+        int newest = newest(dataDirectory);
+        try {
+            List<WalPosition> history =
+                    TimelineHistory.read(new DataDirectory(dataDirectory), newest);
+            return history.isEmpty() ? Math.max(0, newest - 1) : (int) history.getLast().timeline();
+        } catch (IOException _) {
             return 0;
         }
     }

@@ -22,6 +22,13 @@ public interface Cluster {
         return false;
     }
 
+    /// Why the watchdogs could not begin a failover of this primary; empty if they could.
+    ///
+    /// @param hostLost whether to assume that the primary's host fails, and not only its server
+    default Optional<String> failoverObstacle(int primary, boolean hostLost) {
+        return Optional.empty();
+    }
+
     /// Sends an order to the node that carries it out ([Order.Kind#isForLeader]).
     ///
     /// @return empty if there is no connection to such a node

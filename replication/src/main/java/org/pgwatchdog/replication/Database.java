@@ -125,6 +125,10 @@ final class Database implements AutoCloseable {
         return plan.upstream(member, plan.member(source), slot);
     }
 
+    boolean wasToldToPromote() {
+        return promoter.wasToldRecently();
+    }
+
     Report report() {
         if (repairing) {
             return Report.of(member.backend(), Report.State.REPAIRING);

@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -12,12 +13,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.rules.FailoverLimits;
+import org.pgwatchdog.replication.rules.Forecast;
+import org.pgwatchdog.replication.rules.Rehearsal;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Upkeep;
 
 /// Gets an order to any database: directly on this host, else to the node beside it, else by SQL. Keeps the last report of
 /// each. Thread-safe.
 final class Databases implements AutoCloseable {
+    private final ReplicationPlan plan;
+    private final FailoverLimits limits;
     private final Cluster cluster;
     private final Map<Integer, Database> direct = new TreeMap<>();
     private final Map<Integer, Keeper> keepers = new TreeMap<>();
@@ -37,6 +42,8 @@ final class Databases implements AutoCloseable {
             FailoverLimits limits,
             Map<Integer, LocalServer> servers,
             Cluster cluster) {
+        this.plan = plan;
+        this.limits = limits;
         this.cluster = cluster;
         for (ReplicationPlan.Member member : plan.members()) {
             int id = member.backend();
@@ -73,6 +80,23 @@ final class Databases implements AutoCloseable {
     boolean isHere(int backend) {
         Database database = direct.get(backend);
         return database != null && database.local().isPresent();
+    }
+
+    boolean wasToldToPromote(int backend) {
+        Database database = direct.get(backend);
+        return database != null && database.wasToldToPromote();
+    }
+
+    /// What an automatic failover would do now.
+    ///
+    /// @param hostLost whether to assume that the primary's host fails, and not only its server
+    Forecast forecast(Collection<Report> reports, boolean hostLost) {
+        Forecast forecast = Rehearsal.forecast(plan.names(), limits, cluster.view(), reports);
+        return forecast.primary() < 0
+                ? forecast
+                : cluster.failoverObstacle(forecast.primary(), hostLost)
+                        .map(forecast::blockedBy)
+                        .orElse(forecast);
     }
 
     Reply send(Order order) {

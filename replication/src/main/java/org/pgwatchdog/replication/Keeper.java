@@ -75,7 +75,7 @@ final class Keeper implements AutoCloseable {
                                 database.local().isPresent(),
                                 plan.autoCopy()),
                         limits);
-        this.repairs = new Repairs(plan, limits, database, databases, cluster);
+        this.repairs = new Repairs(plan, database, databases, cluster);
         this.backlog = database.local().map(ArchiveBacklog::new);
         this.thread = Thread.ofPlatform().daemon().name("keeper-" + backend).unstarted(this::run);
     }
@@ -156,7 +156,7 @@ final class Keeper implements AutoCloseable {
         if (view.inTouch() && own.streamsFrom(view.primary())) {
             backlog.ifPresent(it -> it.advance(own.timeline()));
         }
-        repairs.removeStartOverrides(own);
+        repairs.removeStartOverrides(own, source.history());
         Object seen = List.of(view, own.state(), own.receiver().source());
         if (!seen.equals(lastSeen)) {
             lastSeen = seen;

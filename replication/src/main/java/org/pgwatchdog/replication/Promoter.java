@@ -31,7 +31,7 @@ final class Promoter {
     private final Questions questions;
     private final int backend;
     private volatile boolean promoting;
-    private volatile long promotingSince;
+    private volatile long promotingSince = System.nanoTime() - PROMOTION_FORGOTTEN.toNanos();
 
     /// Whether the server was restarted because its `restore_command` hung, and has not streamed since.
     private volatile boolean archiveHangs;
@@ -64,7 +64,12 @@ final class Promoter {
     }
 
     private boolean isPromoting() {
-        return promoting && Pace.since(promotingSince).compareTo(PROMOTION_FORGOTTEN) < 0;
+        return promoting && wasToldRecently();
+    }
+
+    /// Whether the server was told to become the primary a short time ago, whatever the result was.
+    boolean wasToldRecently() {
+        return Pace.since(promotingSince).compareTo(PROMOTION_FORGOTTEN) < 0;
     }
 
     /// The restart has cancelled a promotion, and the next one must not use the archive.
@@ -114,6 +119,9 @@ final class Promoter {
 
     /// A former primary that accepts no connections has all WAL that there is, so it needs no preparation.
     private void promoteWithoutSql() throws StepFailure, IOException {
+        if (!database.server().acceptsPromotion()) {
+            throw StepFailure.of("backend " + backend + " is still in crash recovery");
+        }
         promotingSince = System.nanoTime();
         promoting = true;
         database.server().restoreArchiveAccess();

@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.rules.Details.Flag;
-import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Forecast;
-import org.pgwatchdog.replication.rules.Rehearsal;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -21,7 +19,6 @@ final class Repairs {
     private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
 
     private final ReplicationPlan plan;
-    private final FailoverLimits limits;
     private final Database database;
     private final Databases databases;
     private final Cluster cluster;
@@ -39,14 +36,8 @@ final class Repairs {
     /// @param failoverOrders [Database#failoverOrders] before both reports
     record Basis(Report own, Report primary, WalHistory history, long failoverOrders) {}
 
-    Repairs(
-            ReplicationPlan plan,
-            FailoverLimits limits,
-            Database database,
-            Databases databases,
-            Cluster cluster) {
+    Repairs(ReplicationPlan plan, Database database, Databases databases, Cluster cluster) {
         this.plan = plan;
-        this.limits = limits;
         this.database = database;
         this.databases = databases;
         this.cluster = cluster;
@@ -96,9 +87,7 @@ final class Repairs {
 
     /// A stalled primary is better than none, so it is terminated only if a standby can take over.
     private void terminate() throws StepFailure {
-        Forecast forecast =
-                Rehearsal.forecast(
-                        plan.names(), limits, cluster.view(), databases.lookAtAll().values());
+        Forecast forecast = databases.forecast(databases.lookAtAll().values(), false);
         if (!forecast.isReady()) {
             throw new StepFailure(
                     Trouble.Code.WAL_STALLED,
@@ -112,15 +101,22 @@ final class Repairs {
         database.change(() -> database.server().terminate());
     }
 
-    /// Removes the temporary settings of its last start once they have served, whoever has started it.
-    void removeStartOverrides(Report own) {
-        if (!own.answers() || database.local().isEmpty()) {
+    /// Removes the temporary settings of its last start once they have served, whoever has started it. A standby that was
+    /// started without its archive gets it back early if the primary no longer has the WAL that it needs.
+    ///
+    /// @param history the WAL of the primary, as far as it is known
+    void removeStartOverrides(Report own, WalHistory history) {
+        boolean needsArchive =
+                (own.is(Report.State.STANDBY) || own.is(Report.State.STARTING))
+                        && !own.has(Flag.ISOLATED)
+                        && history.isGoneFor(own);
+        if (!(own.answers() || needsArchive) || database.local().isEmpty()) {
             return;
         }
         try {
             database.change(() -> {
                 database.server().tidyAfterStart();
-                if (own.is(Report.State.PRIMARY) || own.receiver().streams()) {
+                if (needsArchive || own.is(Report.State.PRIMARY) || own.receiver().streams()) {
                     database.server().restoreArchiveAccess();
                 }
             });

@@ -16,7 +16,6 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Forecast;
-import org.pgwatchdog.replication.rules.Rehearsal;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
 import org.slf4j.Logger;
@@ -90,6 +89,11 @@ public final class Replication implements AutoCloseable {
     /// Begins to keep this one database only, for a command without a daemon.
     public void start(int backend) {
         databases.keep(id -> id == backend);
+    }
+
+    /// Whether pgwatchdog has told this server of its own host to become the primary within the last minute.
+    public boolean wasToldToPromote(int backend) {
+        return databases.wasToldToPromote(backend);
     }
 
     /// The cluster has decided something about the backends.
@@ -296,7 +300,7 @@ public final class Replication implements AutoCloseable {
     ///
     /// @param reports the result of [#reports]
     public Forecast forecast(List<Report> reports) {
-        return Rehearsal.forecast(plan.names(), limits, cluster.view(), reports);
+        return databases.forecast(reports, true);
     }
 
     /// A recent report of each database, for a status. Waits half a second at most.

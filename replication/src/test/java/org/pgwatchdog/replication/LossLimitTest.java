@@ -1,13 +1,16 @@
 package org.pgwatchdog.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
 
 /// A failover of real servers loses neither committed rows to a stray timeline nor more WAL than the limit.
@@ -26,6 +29,9 @@ class LossLimitTest {
             trio.sql(0, "INSERT INTO written VALUES (1)");
             trio.until("its replay", () -> trio.report(2).is(Report.State.STANDBY));
             assertThat(trio.forecast().successor()).isEqualTo(1);
+            trio.obstacle = Optional.of("no quorum");
+            assertThat(trio.forecast().obstacle()).isEqualTo("no quorum");
+            trio.obstacle = Optional.empty();
             trio.stop(0, "immediate");
 
             Reply reply = trio.failOver(2);
@@ -63,6 +69,34 @@ class LossLimitTest {
             trio.stop(0, "immediate");
             assertThat(trio.failOver(1).text()).startsWith("backend 1 is promoted, on timeline 3");
             trio.awaitFollowing(0, 2);
+        }
+    }
+
+    @Test
+    void standbyThatWasStartedWithoutItsArchiveGetsItBackWhenItNeedsIt() throws Exception {
+        try (Trio trio = withArchive()) {
+            assumeTrue(
+                    trio.report(0).server().version() >= 14,
+                    "a reload changes restore_command only from PostgreSQL 14 on");
+            trio.stopNode(2);
+            trio.stop(2, "fast");
+            trio.paused = true;
+            trio.sql(0, "SELECT pg_drop_replication_slot('" + Slots.of(2) + "')");
+            trio.sql(0, "INSERT INTO written VALUES (1)");
+            String segment = trio.sql(0, "SELECT pg_walfile_name(pg_current_wal_lsn())");
+            trio.until(
+                    "the removal of " + segment,
+                    () -> {
+                        trio.useUpLog(1);
+                        return !trio.sh("ls d0/pg_wal").lines().toList().contains(segment);
+                    });
+            trio.server(2).restartWithoutArchive();
+            trio.paused = false;
+
+            trio.startNode(2);
+
+            trio.awaitFollowing(2);
+            trio.awaitRows("1");
         }
     }
 

@@ -50,6 +50,9 @@ final class Trio implements AutoCloseable {
     /// Keeps the keepers from undoing what a test prepares.
     volatile boolean paused;
 
+    /// Why the watchdogs would not begin a failover.
+    volatile Optional<String> obstacle = Optional.empty();
+
     long slotLimit = 1L << 30;
     boolean autoCopy;
     FailoverLimits limits = FailoverLimits.NONE;
@@ -421,6 +424,11 @@ final class Trio implements AutoCloseable {
         @Override
         public boolean hasDaemon(int backend) {
             return nodes.containsKey(backend);
+        }
+
+        @Override
+        public Optional<String> failoverObstacle(int failed, boolean hostLost) {
+            return obstacle;
         }
 
         @Override

@@ -16,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.event.Event;
@@ -54,9 +55,7 @@ public final class FencedDatabases
     /// Those that this node is ending itself.
     private final SortedSet<Integer> ending = new TreeSet<>();
 
-    /// Those that were promoted beside the cluster's primary and have never had a permit. Once they have stopped, the higher
-    /// number of their timeline must not make that primary look outdated.
-    private final Set<Integer> neverPermitted = new TreeSet<>();
+    private final UnpermittedPrimaries unpermitted;
 
     private SortedSet<Integer> primaries = new TreeSet<>();
     private SortedMap<Integer, WalPosition> heldBack = new TreeMap<>();
@@ -70,11 +69,14 @@ public final class FencedDatabases
     /// @param clock the core's clock
     /// @param core takes the events
     /// @param died told the number of a primary that has ended without having been stopped
+    /// @param isMistake whether a promotion of this backend without a permit must be a mistake
     public FencedDatabases(
             List<PrimaryFence.Server> servers,
             Supplier<MonotonicTime> clock,
             Consumer<Event> core,
-            IntConsumer died) {
+            IntConsumer died,
+            IntPredicate isMistake) {
+        this.unpermitted = new UnpermittedPrimaries(isMistake);
         this.servers = List.copyOf(servers);
         this.clock = clock;
         this.core = core;
@@ -133,24 +135,27 @@ public final class FencedDatabases
         for (PrimaryFence.Server server : servers) {
             int id = server.backend();
             if (primaries.contains(id)) {
-                running.add(new PrimaryRole(id, Timeline.newest(server.dataDirectory())));
+                running.add(
+                        new PrimaryRole(
+                                id, unpermitted.timelineOfRunning(id, server.dataDirectory())));
             } else if (heldBack.containsKey(id)) {
-                held.add(new PrimaryRole(id, permitted(id, (int) heldBack.get(id).timeline())));
+                held.add(
+                        new PrimaryRole(
+                                id,
+                                unpermitted.timelineOfStopped(
+                                        id, (int) heldBack.get(id).timeline())));
             } else if (ended.containsKey(id)) {
                 held.add(new PrimaryRole(id, ended.get(id)));
             } else if (fence.isFormerPrimary(id)) {
                 // It was ended by an earlier process.
                 held.add(
                         new PrimaryRole(
-                                id, permitted(id, Timeline.newest(server.dataDirectory()))));
+                                id,
+                                unpermitted.timelineOfStopped(
+                                        id, Timeline.newest(server.dataDirectory()))));
             }
         }
         core.accept(new Event.DatabasesGuarded(all, running, held));
-    }
-
-    /// The timeline to report for a server that has stopped being a primary; zero stands for an unknown one.
-    private synchronized int permitted(int backend, int timeline) {
-        return neverPermitted.contains(backend) ? 0 : timeline;
     }
 
     // What the fence reports.
@@ -175,7 +180,7 @@ public final class FencedDatabases
         if (!until.equals(MonotonicTime.ZERO)) {
             for (int id : backends) {
                 if (!primaries.contains(id) && !allowed.contains(id)) {
-                    neverPermitted.add(id);
+                    unpermitted.promoted(id);
                 }
             }
         }
@@ -207,8 +212,12 @@ public final class FencedDatabases
     public synchronized void permit(List<Integer> backends, MonotonicTime end) {
         allowed = backends;
         until = end;
-        neverPermitted.removeIf(id -> backends.contains(id) && primaries.contains(id));
         apply();
+        for (int id : backends) {
+            if (primaries.contains(id) && unpermitted.permitted(id)) {
+                Thread.ofVirtual().name("report-primary").start(this::report);
+            }
+        }
     }
 
     private void apply() {
@@ -243,7 +252,7 @@ public final class FencedDatabases
                         ending.remove(backend);
                         if (outcome.isFenced()) {
                             primaries.remove(backend);
-                            ended.put(backend, permitted(backend, timeline));
+                            ended.put(backend, unpermitted.timelineOfStopped(backend, timeline));
                         }
                     }
                     if (outcome.isFenced()) {

@@ -14,13 +14,11 @@ import org.pgwatchdog.bridge.pool.HookAccess;
 import org.pgwatchdog.bridge.pool.PoolBridge;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
-import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.peer.PeerOrders;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Replication;
 import org.pgwatchdog.replication.Reply;
-import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
 
 /// Replication on a running node with `manage_replication = on`. Thread-safe.
@@ -31,7 +29,6 @@ public final class ManagedReplication implements AutoCloseable {
     private final PoolBridge bridge;
     private final NodeCluster cluster;
     private final Replication replication;
-    private final ClusterObstacles obstacles;
 
     /// What it needs of its node.
     ///
@@ -52,7 +49,6 @@ public final class ManagedReplication implements AutoCloseable {
         this.node = node;
         this.bridge = bridge;
         this.cluster = new NodeCluster(settings, node, bridge, clients);
-        this.obstacles = ClusterObstacles.of(settings);
         this.replication =
                 new Replication(
                         ReplicationWiring.planOf(settings, keyFile),
@@ -98,6 +94,11 @@ public final class ManagedReplication implements AutoCloseable {
         return replication.furthest(standbys);
     }
 
+    /// Whether pgwatchdog has just told this server of its own host to become the primary. Returns at once.
+    public boolean wasToldToPromote(int backend) {
+        return replication.wasToldToPromote(backend);
+    }
+
     /// Takes the place of `failover_command`. Blocks.
     public HookAccess.Ending failOver(HookCall call) {
         if (call.node() != call.oldPrimary()) {
@@ -120,19 +121,7 @@ public final class ManagedReplication implements AutoCloseable {
     public ReplicationStatus status() {
         List<Report> reports = replication.reports();
         return new ReplicationStatus(
-                reports, replication.vacancy(), Optional.of(forecast(reports)));
-    }
-
-    private Forecast forecast(List<Report> reports) {
-        Forecast forecast = replication.forecast(reports);
-        int primary = forecast.primary();
-        if (primary < 0) {
-            return forecast;
-        }
-        return CoreAnswers.await(node.snapshot().get())
-                .flatMap(now -> obstacles.find(now, primary, cluster.nodesBeside(primary)))
-                .map(forecast::blockedBy)
-                .orElse(forecast);
+                reports, replication.vacancy(), Optional.of(replication.forecast(reports)));
     }
 
     @Override

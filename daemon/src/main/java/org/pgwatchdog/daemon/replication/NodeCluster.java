@@ -50,6 +50,7 @@ final class NodeCluster implements Cluster {
     private final ManagedReplication.Node node;
     private final PoolBridge bridge;
     private final ClientHold clients;
+    private final ClusterObstacles obstacles;
     private final Map<Integer, Beside> beside = new ConcurrentHashMap<>();
 
     private record Beside(Set<NodeId> nodes, long at) {}
@@ -60,6 +61,7 @@ final class NodeCluster implements Cluster {
             PoolBridge bridge,
             ClientHold clients) {
         this.clients = clients;
+        this.obstacles = ClusterObstacles.of(settings);
         this.settings = settings;
         this.node = node;
         this.bridge = bridge;
@@ -140,8 +142,14 @@ final class NodeCluster implements Cluster {
                 .anyMatch(one -> one.lastHeard().orElse(Duration.ZERO).compareTo(HEARD) < 0);
     }
 
+    @Override
+    public Optional<String> failoverObstacle(int primary, boolean hostLost) {
+        Set<NodeId> lost = hostLost ? nodesBeside(primary) : Set.of();
+        return snapshot().flatMap(now -> obstacles.find(now, primary, lost));
+    }
+
     /// The nodes on the host of this backend. Only the first call waits for a name server.
-    Set<NodeId> nodesBeside(int backend) {
+    private Set<NodeId> nodesBeside(int backend) {
         if (backend < 0 || backend >= settings.bridge().backends().size()) {
             return Set.of();
         }

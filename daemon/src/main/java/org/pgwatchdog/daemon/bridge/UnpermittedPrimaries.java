@@ -1,0 +1,52 @@
+package org.pgwatchdog.daemon.bridge;
+
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import org.pgwatchdog.database.Timeline;
+
+/// The servers of this host that were promoted without a permit, and the timelines to report for them. Not thread-safe.
+///
+/// The leader grants the permit to the primary with the highest timeline. Suppose that A is the primary on timeline 1 and
+/// that B is promoted by mistake. If B were reported with timeline 2, the next leader would stop A and keep B, which lacks
+/// the commits that A has made since. The new timeline therefore counts only after the server has had a permit.
+final class UnpermittedPrimaries {
+    private final IntPredicate isMistake;
+    private final Set<Integer> unpermitted = new HashSet<>();
+    private final Set<Integer> mistaken = new HashSet<>();
+
+    /// @param isMistake whether a promotion of this backend that has just been seen must be a mistake; false where scripts or
+    ///     other tools promote servers
+    UnpermittedPrimaries(IntPredicate isMistake) {
+        this.isMistake = isMistake;
+    }
+
+    /// The server has become a primary without a permit.
+    void promoted(int backend) {
+        unpermitted.add(backend);
+        if (isMistake.test(backend)) {
+            mistaken.add(backend);
+        }
+    }
+
+    /// The server runs as a primary and has a permit.
+    ///
+    /// @return whether this changes the timeline to report for it
+    boolean permitted(int backend) {
+        unpermitted.remove(backend);
+        return mistaken.remove(backend);
+    }
+
+    /// The timeline to report for a running primary.
+    int timelineOfRunning(int backend, Path dataDirectory) {
+        return mistaken.contains(backend)
+                ? Timeline.beforeNewest(dataDirectory)
+                : Timeline.newest(dataDirectory);
+    }
+
+    /// The timeline to report for a server that has stopped being a primary; zero stands for an unknown timeline.
+    int timelineOfStopped(int backend, int timeline) {
+        return unpermitted.contains(backend) ? 0 : timeline;
+    }
+}

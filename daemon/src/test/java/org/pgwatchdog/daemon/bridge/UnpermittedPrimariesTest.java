@@ -1,0 +1,45 @@
+package org.pgwatchdog.daemon.bridge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class UnpermittedPrimariesTest {
+    @TempDir Path data;
+
+    @BeforeEach
+    void promoteFromTimelineTwoToFive() throws IOException {
+        Files.writeString(
+                Files.createDirectory(data.resolve("pg_wal")).resolve("00000005.history"),
+                "1\t0/3000000\tno recovery target specified\n\n2\t0/5000000\tno recovery target specified\n");
+    }
+
+    @Test
+    void mistakenPromotionDoesNotOutrankThePrimaryUntilItIsPermitted() {
+        UnpermittedPrimaries servers = new UnpermittedPrimaries(_ -> true);
+
+        servers.promoted(1);
+
+        assertThat(servers.timelineOfRunning(1, data)).isEqualTo(2);
+        assertThat(servers.timelineOfStopped(1, 5)).isZero();
+        assertThat(servers.permitted(1)).isTrue();
+        assertThat(servers.timelineOfRunning(1, data)).isEqualTo(5);
+        assertThat(servers.timelineOfStopped(1, 5)).isEqualTo(5);
+    }
+
+    @Test
+    void promotionByAScriptCountsWhileTheServerRuns() {
+        UnpermittedPrimaries servers = new UnpermittedPrimaries(_ -> false);
+
+        servers.promoted(1);
+
+        assertThat(servers.timelineOfRunning(1, data)).isEqualTo(5);
+        assertThat(servers.timelineOfStopped(1, 5)).isZero();
+        assertThat(servers.permitted(1)).isFalse();
+    }
+}
