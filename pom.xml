@@ -35,7 +35,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <netty.version>4.2.18.Final</netty.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <postgresql.version>42.7.14</postgresql.version>
     <!-- The annotations in postgresql: its own dependency at run time, needed to compile against its classes. -->
     <checker-qual.version>3.55.1</checker-qual.version>
@@ -126,6 +126,7 @@
         <type>pom</type><scope>import</scope>
       </dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bctls-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${postgresql.version}</version></dependency>
       <dependency><groupId>org.checkerframework</groupId><artifactId>checker-qual</artifactId><version>${checker-qual.version}</version></dependency>
