@@ -71,6 +71,7 @@ say_how_to_go_back() {
     list_pool_files | awk '!seen[$0]++' | while read -r conf; do
         is_set_for_pgwatchdog "$conf" || continue
         echo "pgwatchdog is removed, but $conf is still set for it: this pgpool promotes no standby when the primary fails."
+        echo "If other hosts still run pgwatchdog, set peer_tls = 'optional' there and reload, or they refuse a built-in watchdog on this host."
         # The newest copy from before pgwatchdog; later ones may be set for it, too.
         # shellcheck disable=SC2012
         before=$(ls -t "$conf".before-pgwatchdog* 2>/dev/null | while read -r copy; do

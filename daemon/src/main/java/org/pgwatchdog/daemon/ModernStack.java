@@ -18,9 +18,11 @@ import org.pgwatchdog.daemon.loop.CoreLoop;
 import org.pgwatchdog.daemon.loop.Driver;
 import org.pgwatchdog.daemon.loop.FlightOrigin;
 import org.pgwatchdog.daemon.loop.FlightRecorder;
+import org.pgwatchdog.daemon.peer.KnownPeers;
 import org.pgwatchdog.daemon.peer.PacketMetadata;
 import org.pgwatchdog.daemon.peer.PeerMesh;
 import org.pgwatchdog.daemon.peer.PeerOrders;
+import org.pgwatchdog.daemon.peer.PeerSecurity;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.status.HybridClock;
@@ -39,6 +41,8 @@ final class ModernStack implements ProtocolStack {
     private final PeerAuthentication authentication;
     private final VoteStore votes;
     private final Optional<WitnessDriver> witness;
+    private final KnownPeers knownPeers;
+    private final PeerSecurity security;
     private final PeerMesh mesh;
     private final IpcServer ipc;
     private final Lifecheck lifecheck;
@@ -59,19 +63,24 @@ final class ModernStack implements ProtocolStack {
                         : Optional.empty();
         FlightOrigin.Modern origin =
                 FlightOrigin.Modern.fresh(settings.cluster(), random, votes.remember());
+        this.knownPeers =
+                KnownPeers.read(
+                        settings.control().stateDirectory(),
+                        settings.cluster().localAddress().wdPort());
+        this.security =
+                new PeerSecurity(
+                        authentication,
+                        settings.cluster().localId(),
+                        settings.peerTls(),
+                        knownPeers,
+                        parts.watchers().log()::tell);
         this.mesh =
                 new PeerMesh(
                         parts.peerLoop(),
                         settings.cluster(),
                         new PeerMessageCodec(authentication),
-                        new PeerMesh.Callbacks(
-                                this::offer,
-                                parts.onFault(),
-                                new OwnMetadata(
-                                        parts.nodeHistory().clock(),
-                                        parts.peerReports(),
-                                        parts.pools()),
-                                parts.nodeHistory()::answer));
+                        security,
+                        callbacks(parts));
         this.ipc =
                 new IpcServer(
                         settings.ipc().socket(),
@@ -99,6 +108,14 @@ final class ModernStack implements ProtocolStack {
         this.loop =
                 new CoreLoop<>(
                         core, parts.clock(), new FlightRecorder<>(origin), router, parts.onFault());
+    }
+
+    private PeerMesh.Callbacks callbacks(StackParts parts) {
+        return new PeerMesh.Callbacks(
+                this::offer,
+                parts.onFault(),
+                new OwnMetadata(parts.nodeHistory().clock(), parts.peerReports(), parts.pools()),
+                parts.nodeHistory()::answer);
     }
 
     @Override
@@ -142,6 +159,7 @@ final class ModernStack implements ProtocolStack {
     @Override
     public void use(WatchdogSettings next) {
         authentication.use(next.auth().key(), next.auth().accepted());
+        security.use(next.peerTls());
         mesh.reconfigure(next.cluster(), new PeerMessageCodec(authentication));
         offer(new Event.ConfigReloaded(next.cluster()));
     }
@@ -154,7 +172,11 @@ final class ModernStack implements ProtocolStack {
     @Override
     public void close() {
         Closings.run(
-                mesh::close, ipc::close, votes::close, () -> witness.ifPresent(it -> it.close()));
+                mesh::close,
+                knownPeers::close,
+                ipc::close,
+                votes::close,
+                () -> witness.ifPresent(it -> it.close()));
     }
 
     /// The additional fields of packets between pgwatchdog nodes: send times, whether the sender reaches the virtual IP,

@@ -61,6 +61,22 @@ class KeyChangeDaemonTest {
                 .contains("needs a restart: wd_authkey");
     }
 
+    @Test
+    void nodeWithoutTheKeyIsNoMemberAndIsReportedOnce() throws Exception {
+        for (int id = 0; id < ports.length; id++) {
+            daemons.start(configure(id, id == 2 ? "" : "key", ""), OptionalInt.of(id), own(id));
+        }
+        await().atMost(LIMIT)
+                .until(() -> standbys() == 1 && codes(0).contains("PEER_NOT_AUTHENTICATED"));
+
+        // Each side connects again every three seconds.
+        await().during(WATCHED.multipliedBy(2)).atMost(LIMIT).until(() -> standbys() == 1);
+
+        assertThat(ask(0, new ControlRequest.Status()).getAsJsonObject().get("problems").toString())
+                .contains("it has no wd_authkey");
+        assertThat(codes(0)).containsOnlyOnce("PEER_NOT_AUTHENTICATED", "PEER_ENCRYPTED");
+    }
+
     /// One after the other, as an operator does.
     private void reloadAll(String key, String accepted) throws Exception {
         for (int id = 0; id < ports.length; id++) {

@@ -293,13 +293,18 @@ class PackageIT {
 
     @Test
     @Order(6)
-    void removalStopsTheServiceAndKeepsItsConfiguration() {
+    void removalStopsTheServiceAndKeepsItsConfiguration() throws IOException {
+        append(machines.get(2), "/etc/pgwatchdog/pgwatchdog.conf", "peer_tls = 'optional'\n");
+        machines.get(2).run("pgwatchdog", "reload").orThrow();
         for (Command removal :
                 List.of(
                         machines.get(RPM_HOST).run(INSTALLATION, "rpm", "-e", "pgwatchdog"),
                         machines.get(0).run(INSTALLATION, "dpkg", "-r", "pgwatchdog"))) {
             assertThat(removal.orThrow().output())
-                    .contains("promotes no standby", "To go back:  cp -p /etc/");
+                    .contains(
+                            "promotes no standby",
+                            "peer_tls = 'optional'",
+                            "To go back:  cp -p /etc/");
         }
 
         for (int node : List.of(0, RPM_HOST)) {

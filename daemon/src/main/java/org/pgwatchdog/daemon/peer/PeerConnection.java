@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.event.LinkSide;
+import org.pgwatchdog.core.message.NodeInfo;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.wire.ProtocolException;
 import org.pgwatchdog.wire.peer.PeerPacket;
@@ -40,6 +41,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<PeerPacket> {
     /// a byte, but then stand still for that long; we do not.
     private static final Duration PACKET_TIMEOUT = Duration.ofSeconds(5);
 
+    /// How long the connection and its TLS handshake may take. The kernel accepts connections for a frozen process, too.
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(6);
+
     /// How long the oldest unsent byte may wait.
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -54,6 +58,24 @@ final class PeerConnection extends SimpleChannelInboundHandler<PeerPacket> {
     private int pendingWrites;
     private long writeProgressNanos;
     private boolean closing;
+    private Trust trust = Trust.NONE;
+    private @Nullable TlsHandler tls;
+    private @Nullable Integer firstSentId;
+
+    /// What the other side may do.
+    enum Trust {
+        /// Nothing, because it has not proved the key.
+        NONE,
+        /// What the built-in watchdog of Pgpool-II can do.
+        BUILTIN,
+        /// Everything, including votes, permits and commands for the databases.
+        FULL;
+
+        /// The trust in a peer that has introduced itself without TLS.
+        static Trust ofPlaintext(NodeInfo info) {
+            return info.extension().isPresent() ? FULL : BUILTIN;
+        }
+    }
 
     /// What the mesh does with the happenings of a connection.
     interface Owner {
@@ -73,6 +95,34 @@ final class PeerConnection extends SimpleChannelInboundHandler<PeerPacket> {
     /// Sets up a new channel's pipeline.
     void install(ChannelPipeline pipeline) {
         pipeline.addLast(new ByteCount(), new PeerPacketDecoder(), new PeerPacketEncoder(), this);
+    }
+
+    /// Puts TLS below the packets. No byte may have been read or written yet.
+    void encrypt(ChannelPipeline pipeline, TlsHandler handler) {
+        tls = handler;
+        pipeline.addBefore(pipeline.context(ByteCount.class).name(), null, handler);
+    }
+
+    boolean isEncrypted() {
+        return tls != null;
+    }
+
+    /// The node that has completed the TLS handshake of this connection.
+    Optional<NodeId> tlsPeer() {
+        return Optional.ofNullable(tls).flatMap(TlsHandler::authenticatedPeer);
+    }
+
+    Trust trust() {
+        return trust;
+    }
+
+    void trust(Trust earned) {
+        trust = earned;
+    }
+
+    /// Whether the first packet that this node has sent here had this id.
+    boolean wasFirstSent(int commandId) {
+        return firstSentId != null && firstSentId == commandId;
     }
 
     LinkSide side() {
@@ -112,6 +162,9 @@ final class PeerConnection extends SimpleChannelInboundHandler<PeerPacket> {
         if (channel == null || closing) {
             onFailure.run();
             return;
+        }
+        if (firstSentId == null) {
+            firstSentId = packet.commandId();
         }
         if (pendingWrites++ == 0) {
             writeProgressNanos = System.nanoTime();
@@ -157,9 +210,13 @@ final class PeerConnection extends SimpleChannelInboundHandler<PeerPacket> {
                                 TimeUnit.MILLISECONDS);
     }
 
-    /// Closes the connection if a packet or a write has taken too long.
+    /// Closes the connection if the TLS handshake, a packet or a write has taken too long.
     void sweep(long nowNanos) {
-        if (unreadBytes > 0 && nowNanos - packetBeganNanos > PACKET_TIMEOUT.toNanos()) {
+        if (tls != null
+                && ageNanos(nowNanos) > HANDSHAKE_TIMEOUT.toNanos()
+                && tls.abandonHandshake()) {
+            close("the TLS handshake did not complete");
+        } else if (unreadBytes > 0 && nowNanos - packetBeganNanos > PACKET_TIMEOUT.toNanos()) {
             close("a packet was still unfinished after " + PACKET_TIMEOUT.toSeconds() + " s");
         } else if (pendingWrites > 0 && nowNanos - writeProgressNanos > WRITE_TIMEOUT.toNanos()) {
             close(

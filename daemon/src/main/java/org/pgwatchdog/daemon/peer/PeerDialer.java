@@ -7,8 +7,10 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -20,11 +22,22 @@ import org.pgwatchdog.session.ServerAddresses;
 
 /// Opens connections to peers. A name may have several addresses, and a watchdog may listen on one of them only, or be reached
 /// by one only, so they are tried one after the other, first the one that worked last.
+///
+/// If the cluster has a key, each connection begins with a TLS handshake. A watchdog without TLS closes it without an answer,
+/// and the same address is then dialed again without TLS, provided that the peer may do without.
 final class PeerDialer {
+    /// A process that is just ending leaves one handshake unanswered, so only this many are reported.
+    private static final int UNANSWERED_REPORTED = 3;
+
     private final EventLoop loop;
     private final SafeExecutor guarded;
     private final Names names;
     private final Function<NodeId, PeerConnection> connections;
+
+    private final PeerSecurity security;
+
+    /// For each peer that must use TLS, how many handshakes in a row it has left unanswered. Event loop only.
+    private final Map<NodeId, Integer> unanswered = new HashMap<>();
 
     /// Peers that refused the last attempt where they were connected before. Event loop only.
     private final Set<NodeId> refusing = new HashSet<>();
@@ -51,7 +64,9 @@ final class PeerDialer {
             EventLoop loop,
             SafeExecutor guarded,
             Names names,
-            Function<NodeId, PeerConnection> connections) {
+            Function<NodeId, PeerConnection> connections,
+            PeerSecurity security) {
+        this.security = security;
         this.loop = loop;
         this.guarded = guarded;
         this.names = names;
@@ -103,23 +118,75 @@ final class PeerDialer {
         }
 
         void dialNext() {
-            InetSocketAddress to = new InetSocketAddress(left.removeFirst(), peer.wdPort());
+            connect(new InetSocketAddress(left.removeFirst(), peer.wdPort()), security.hasKey());
+        }
+
+        private void connect(InetSocketAddress to, boolean withTls) {
             PeerConnection connection = connections.apply(peer.id());
-            PeerSockets.connecting(loop, connection::install)
+            PeerSockets.connecting(
+                            loop,
+                            pipeline -> {
+                                connection.install(pipeline);
+                                if (withTls) {
+                                    connection.encrypt(
+                                            pipeline,
+                                            new TlsHandler(
+                                                    security.tls().client(peer.id()),
+                                                    result ->
+                                                            handshakeEnded(
+                                                                    to, connection, result)));
+                                }
+                            })
                     .connect(to)
                     .addListener(future -> {
-                        if (future.isSuccess()) {
-                            ServerAddresses.worked(peer.host(), peer.wdPort(), to.getAddress());
-                            refusing.remove(peer.id());
-                            then.accept(new Outcome.Opened(connection));
-                        } else {
+                        if (!future.isSuccess()) {
                             failed(to, future.cause());
+                            return;
+                        }
+                        ServerAddresses.worked(peer.host(), peer.wdPort(), to.getAddress());
+                        refusing.remove(peer.id());
+                        if (!withTls) {
+                            then.accept(new Outcome.Opened(connection));
                         }
                     });
         }
 
+        private void handshakeEnded(
+                InetSocketAddress to, PeerConnection connection, TlsHandler.Result result) {
+            String address = to.getAddress().getHostAddress();
+            switch (result) {
+                case TlsHandler.Established _ -> {
+                    unanswered.remove(peer.id());
+                    then.accept(new Outcome.Opened(connection));
+                }
+                case TlsHandler.Unanswered _
+                        when !security.requiresTls(peer) && !loop.isShuttingDown() ->
+                        connect(to, false);
+                case TlsHandler.Unanswered _ -> {
+                    if (unanswered.merge(peer.id(), 1, Integer::sum) >= UNANSWERED_REPORTED) {
+                        security.lacksTls(peer, address);
+                    }
+                    then.accept(new Outcome.Failed(false, "it did not answer the TLS handshake"));
+                }
+                case TlsHandler.Interrupted _ ->
+                        then.accept(
+                                new Outcome.Failed(false, "the TLS handshake did not complete"));
+                case TlsHandler.Refused _ -> {
+                    security.refusedBy(peer);
+                    then.accept(new Outcome.Failed(false, "it refused the TLS handshake"));
+                }
+                case TlsHandler.Failed(var reason) -> {
+                    security.failed(address, reason);
+                    if (connection.tlsPeer().isEmpty()) {
+                        then.accept(new Outcome.Failed(false, reason));
+                    }
+                }
+            }
+        }
+
         private void failed(InetSocketAddress to, Throwable cause) {
             boolean refusal = PeerSockets.isRefused(cause);
+            unanswered.remove(peer.id());
             refused |= refusal;
             silent |= !refusal && ServerAddresses.isRouted(to);
             refusedBefore |= refusal && before.filter(to.getAddress()::equals).isPresent();

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +31,7 @@ import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.daemon.logging.RepeatLimit;
 import org.pgwatchdog.daemon.loop.Driver.Peers;
 import org.pgwatchdog.session.HostNames;
+import org.pgwatchdog.wire.peer.OrderPackets;
 import org.pgwatchdog.wire.peer.PeerMessageCodec;
 import org.pgwatchdog.wire.peer.PeerPacket;
 import org.slf4j.Logger;
@@ -64,6 +66,8 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
     private final Map<NodeId, PeerLink> links = new TreeMap<>();
     private final Set<PeerConnection> connections = new LinkedHashSet<>();
     private final InboundHandshake handshake;
+    private final PeerSecurity security;
+    private final UnverifiedConnections unverified;
     private final CompletableFuture<Void> emptied = new CompletableFuture<>();
     private final RepeatLimit repeats = new RepeatLimit(1, Duration.ofMinutes(1));
     private final PeerNews.Places places =
@@ -87,7 +91,13 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
 
     /// @param loop the event loop that owns everything here; the caller ends it after [#close]
     public PeerMesh(
-            EventLoop loop, WatchdogConfig config, PeerMessageCodec codec, Callbacks callbacks) {
+            EventLoop loop,
+            WatchdogConfig config,
+            PeerMessageCodec codec,
+            PeerSecurity security,
+            Callbacks callbacks) {
+        this.security = security;
+        this.unverified = new UnverifiedConnections(security, this::received);
         this.loop = loop;
         this.guarded = new SafeExecutor(loop, callbacks.faults());
         this.dialer =
@@ -95,10 +105,11 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
                         loop,
                         guarded,
                         host -> HostNames.resolve(host, RESOLVE_TIMEOUT),
-                        peer -> new PeerConnection(LinkSide.OUTBOUND, peer, this));
+                        peer -> new PeerConnection(LinkSide.OUTBOUND, peer, this),
+                        security);
         this.codec = codec;
         this.callbacks = callbacks;
-        this.handshake = new InboundHandshake(config, repeats);
+        this.handshake = new InboundHandshake(config, repeats, security);
         PeerRpc.Post post = (to, packet, undelivered) -> link(to).send(packet, undelivered);
         this.historyRpc =
                 new PeerRpc(
@@ -123,7 +134,9 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
                 PeerSockets.listening(
                         loop,
                         pipeline ->
-                                new PeerConnection(LinkSide.INBOUND, null, this).install(pipeline));
+                                handshake.install(
+                                        new PeerConnection(LinkSide.INBOUND, null, this),
+                                        pipeline));
         listener = PeerSockets.bind(bootstrap, address);
         var _ =
                 loop.scheduleAtFixedRate(
@@ -169,6 +182,12 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
     }
 
     @Override
+    public boolean isSecure(NodeId peer) {
+        PeerLink link = links.get(peer);
+        return link != null && security.requiresTls(link.address());
+    }
+
+    @Override
     public void answerBy(BiFunction<NodeId, byte[], byte[]> given) {
         replies = given;
     }
@@ -205,11 +224,15 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
         guarded.run(() -> link(peer).disconnect("closed by this node"));
     }
 
-    /// Takes over a new key or new node settings for connections yet to come (protocol v4, 17.6).
+    /// Takes over a new key or new node settings for connections yet to come (protocol v4, 17.6), and closes those that
+    /// `peer_tls` no longer allows.
     public void reconfigure(WatchdogConfig config, PeerMessageCodec newCodec) {
         guarded.run(() -> {
             codec = newCodec;
             handshake.reconfigure(config);
+            links.values().stream()
+                    .filter(link -> security.requiresTls(link.address()))
+                    .forEach(this::closePlaintext);
         });
     }
 
@@ -277,12 +300,16 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
 
     @Override
     public void received(PeerConnection connection, PeerPacket packet) {
-        connection.peer().ifPresent(peer -> link(peer).heard());
-        connection
-                .peer()
-                .ifPresentOrElse(
-                        peer -> deliver(connection, peer, packet),
-                        () -> introduce(connection, packet));
+        NodeId peer = connection.peer().orElse(null);
+        if (peer == null) {
+            introduce(connection, packet);
+        } else if (connection.trust() == PeerConnection.Trust.NONE) {
+            unverified.received(connection, link(peer).address(), packet, codec);
+        } else {
+            unverified.heardOnVerified(connection, packet);
+            link(peer).heard();
+            deliver(connection, peer, packet);
+        }
     }
 
     @Override
@@ -291,6 +318,7 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
         tellIfEmptied();
         boolean unidentified = handshake.gate().isUnidentified(connection);
         handshake.gate().forget(connection);
+        unverified.forget(connection);
         if (connection.peer().isPresent()) {
             NodeId peer = connection.peer().get();
             if (link(peer).forget(connection)) {
@@ -318,16 +346,63 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
     }
 
     private void deliver(PeerConnection connection, NodeId peer, PeerPacket packet) {
-        if (historyRpc.received(peer, packet) || orderRpc.received(peer, packet)) {
+        boolean builtin = connection.trust() == PeerConnection.Trust.BUILTIN;
+        if (!builtin && (historyRpc.received(peer, packet) || orderRpc.received(peer, packet))) {
             return;
         }
         PeerMessageCodec.Opened opened = codec.open(packet);
+        if (builtin && isOfPgwatchdog(packet, opened.message())) {
+            String reason =
+                    "it has introduced itself as a built-in watchdog, but sends messages of a pgwatchdog";
+            security.failed(connection.remoteAddress(), reason);
+            connection.close(reason);
+            return;
+        }
         heard(peer, opened);
         PeerMessage message = link(peer).news().inOrder(opened.message(), opened.aside().place());
         Event event = new Event.MessageReceived(peer, packet.commandId(), message);
         if (!callbacks.events().test(event)) {
             connection.close("this node cannot keep up with its events");
         }
+    }
+
+    /// Whether a packet has a vote, a permit, a term or a command for a database, none of which a built-in watchdog knows.
+    private static boolean isOfPgwatchdog(PeerPacket packet, PeerMessage message) {
+        return switch (message) {
+            case PeerMessage.AddNode(var info) -> info.extension().isPresent();
+            case PeerMessage.NodeInformation(var info) -> info.extension().isPresent();
+            case PeerMessage.IAmLeader beacon -> beacon.extension().isPresent();
+            case PeerMessage.BackendStatusData data -> data.mark().isPresent();
+            case PeerMessage.Candidacy _ -> true;
+            default -> packet.typeCode() == OrderPackets.ORDER;
+        };
+    }
+
+    /// Records that a new connection of the peer uses TLS, if it does. Its older plaintext connections then belong to a
+    /// process that has ended, or to an impostor.
+    private void noteEncryption(PeerLink link, PeerConnection connection) {
+        if (connection.isEncrypted()) {
+            security.usedTls(link.address());
+            closePlaintext(link);
+        }
+    }
+
+    private void closePlaintext(PeerLink link) {
+        Optional<NodeId> peer = Optional.of(link.address().id());
+        for (PeerConnection connection : Set.copyOf(connections)) {
+            if (!connection.isEncrypted() && connection.peer().equals(peer)) {
+                connection.close("the peer must use TLS");
+            }
+        }
+    }
+
+    /// Whether a connection that has just been opened may be used. The peer may have used TLS since it was dialed.
+    private boolean adopt(PeerLink link, PeerConnection connection) {
+        if (connection.isEncrypted() || !security.hasKey()) {
+            connection.trust(PeerConnection.Trust.FULL);
+        }
+        noteEncryption(link, connection);
+        return connection.isEncrypted() || !security.requiresTls(link.address());
     }
 
     private void introduce(PeerConnection connection, PeerPacket packet) {
@@ -338,6 +413,7 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
                 if (link(peer).accepted(connection, ofNative, System.nanoTime())) {
                     tell(new Event.LinkClosed(peer, LinkSide.OUTBOUND, "replaced"));
                 }
+                noteEncryption(link(peer), connection);
                 heard(peer, opened);
                 NodeInfo now = link(peer).news().inOrder(info, opened.aside().place());
                 tell(new Event.PeerAccepted(peer, packet.commandId(), now));
@@ -372,6 +448,10 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
                     failed(link, attempt, refused, reason);
             case PeerDialer.Outcome.Opened(var connection) when !link.isConnecting(attempt) ->
                     connection.close("no longer wanted");
+            case PeerDialer.Outcome.Opened(var connection) when !adopt(link, connection) -> {
+                connection.close("the peer must use TLS");
+                failed(link, attempt, false, "the peer must use TLS");
+            }
             case PeerDialer.Outcome.Opened(var connection) -> {
                 link.connected(connection, System.nanoTime());
                 tell(new Event.LinkOpened(link.address().id()));
@@ -391,7 +471,7 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
     private void replaced(PeerLink link, PeerDialer.Outcome outcome) {
         boolean wanted = link.endReplacing() && !closing;
         if (outcome instanceof PeerDialer.Outcome.Opened(var connection)) {
-            if (wanted) {
+            if (wanted && adopt(link, connection)) {
                 link.replace(connection, System.nanoTime()).ifPresent(this::closeSoon);
                 tellReplaced(link.address());
                 tell(new Event.LinkOpened(link.address().id()));
@@ -439,6 +519,7 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
             connection.sweep(now);
         }
         handshake.gate().sweep(now);
+        unverified.sweep(now);
         long limit = PeerDialer.limit().toNanos();
         for (PeerLink link : links.values()) {
             if (link.isConnectingFor(now, limit)) {

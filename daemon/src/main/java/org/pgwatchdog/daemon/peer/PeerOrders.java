@@ -24,6 +24,11 @@ public interface PeerOrders {
     /// order has not left.
     CompletableFuture<byte[]> order(NodeId peer, byte[] order, Duration limit);
 
+    /// Whether every connection with this peer must use TLS, so that an order to it may contain a secret.
+    default boolean isSecure(NodeId peer) {
+        return false;
+    }
+
     /// Has the orders of peers answered, each on a thread of its own. Until then each gets an empty reply.
     void answerBy(BiFunction<NodeId, byte[], byte[]> replies);
 }

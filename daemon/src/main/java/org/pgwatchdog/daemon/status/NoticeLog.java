@@ -29,7 +29,11 @@ public final class NoticeLog {
     /// attempts.
     static final Duration LASTING_OVER = Duration.ofMinutes(2);
 
-    private static final Set<String> LASTING = Set.of(NoticeCode.PEER_REFUSED_US.name());
+    /// The code of the notice that the other side of a connection has not proved the cluster's key.
+    public static final String PEER_NOT_AUTHENTICATED = "PEER_NOT_AUTHENTICATED";
+
+    private static final Set<String> LASTING =
+            Set.of(NoticeCode.PEER_REFUSED_US.name(), PEER_NOT_AUTHENTICATED);
 
     private static final Logger LOG = LoggerFactory.getLogger("watchdog");
 

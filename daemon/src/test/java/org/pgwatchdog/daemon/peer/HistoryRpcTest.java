@@ -120,7 +120,7 @@ final class HistoryRpcTest extends MeshFixture {
     void answersThatNobodyAskedForAndEndlessQuestionsAreLeftAlone() throws Exception {
         Side zero = side(0, "key");
         Raw one = raw(0);
-        one.send(addNode(1, "key", 5));
+        one.send(addPgwatchdog(1, "key", 5));
         zero.next(Event.PeerAccepted.class);
         one.send(new PeerPacket(HistoryPackets.ANSWER, 99, "lie".getBytes(UTF_8)));
         one.send(

@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -20,6 +21,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.bridge.conf.PeerTlsMode;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PeerAside;
 import org.pgwatchdog.core.message.PeerExtension;
@@ -46,6 +49,8 @@ class MeshFixture {
     private final List<Side> sides = new ArrayList<>();
     private final List<AutoCloseable> opened = new ArrayList<>();
     final CopyOnWriteArrayList<Throwable> faults = new CopyOnWriteArrayList<>();
+
+    @TempDir Path stateDirectory;
 
     @AfterEach
     void closeEverything() throws Exception {
@@ -82,17 +87,30 @@ class MeshFixture {
                 new PeerAuthentication(WatchdogKey.of(key), AuthMethod.HMAC_SHA256));
     }
 
+    /// A node that also accepts plain sockets in the name of its peers.
     Side side(int id, String key) throws IOException {
-        Side side = new Side(id, key);
+        return side(id, key, PeerTlsMode.OPTIONAL);
+    }
+
+    Side side(int id, String key, PeerTlsMode mode) throws IOException {
+        return side(id, key, mode, ports);
+    }
+
+    /// @param dialed the ports at which it looks for the nodes
+    Side side(int id, String key, PeerTlsMode mode, int[] dialed) throws IOException {
+        Side side = new Side(id, key, mode, dialed);
         sides.add(side);
         side.mesh.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports[id]));
         return side;
     }
 
     Raw raw(int to) throws IOException {
-        Raw raw = new Raw(ports[to]);
-        opened.add(raw);
-        return raw;
+        return closedAfterTest(new Raw(ports[to]));
+    }
+
+    <T extends AutoCloseable> T closedAfterTest(T resource) {
+        opened.add(resource);
+        return resource;
     }
 
     /// One mesh with the events it told.
@@ -107,14 +125,30 @@ class MeshFixture {
         volatile HistoryProvider historyProvider = question -> question;
         volatile boolean refuseMessages;
 
-        Side(int id, String key) {
+        final CopyOnWriteArrayList<String> notices = new CopyOnWriteArrayList<>();
+        final PeerAuthentication authentication;
+        final PeerSecurity security;
+        private final KnownPeers known;
+
+        Side(int id, String key, PeerTlsMode mode, int[] dialed) {
+            this.authentication =
+                    new PeerAuthentication(WatchdogKey.of(key), AuthMethod.HMAC_SHA256);
+            this.known = KnownPeers.read(stateDirectory, ports[id]);
+            this.security =
+                    new PeerSecurity(
+                            authentication,
+                            NodeId.of(id),
+                            mode,
+                            known,
+                            (code, _, text) -> notices.add(code + " " + text));
             this.id = id;
             this.port = ports[id];
             this.mesh =
                     new PeerMesh(
                             group.next(),
-                            Samples.config(id, ports),
-                            codec(key),
+                            Samples.config(id, dialed),
+                            new PeerMessageCodec(authentication),
+                            security,
                             new PeerMesh.Callbacks(
                                     this::take,
                                     faults::add,
@@ -149,6 +183,13 @@ class MeshFixture {
             return kind.cast(next(kind::isInstance));
         }
 
+        void awaitNotice(String... parts) {
+            await().atMost(LIMIT)
+                    .untilAsserted(() ->
+                            assertThat(notices)
+                                    .anySatisfy(line -> assertThat(line).contains(parts)));
+        }
+
         Event next(Predicate<Event> wanted) {
             await().atMost(LIMIT).until(() -> events.stream().anyMatch(wanted));
             return events.stream().filter(wanted).findFirst().orElseThrow();
@@ -157,6 +198,7 @@ class MeshFixture {
         @Override
         public void close() {
             mesh.close();
+            known.close();
             group.shutdownGracefully(0, 100, TimeUnit.MILLISECONDS).awaitUninterruptibly(2_000);
         }
     }
@@ -166,7 +208,11 @@ class MeshFixture {
         final Socket socket;
 
         Raw(int port) throws IOException {
-            socket = new Socket(InetAddress.getLoopbackAddress(), port);
+            this(new Socket(InetAddress.getLoopbackAddress(), port));
+        }
+
+        Raw(Socket socket) throws IOException {
+            this.socket = socket;
             socket.setSoTimeout((int) LIMIT.toMillis());
         }
 

@@ -11,16 +11,19 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.bridge.conf.PeerTlsMode;
 import org.pgwatchdog.core.event.LinkSide;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.peer.PeerDialer.Outcome;
+import org.pgwatchdog.wire.auth.PeerAuthentication;
 import org.pgwatchdog.wire.peer.PeerPacket;
 
 /// A name with two addresses of this host.
@@ -118,7 +121,13 @@ final class PeerDialerTest {
                             throw new AssertionError(fault);
                         }),
                 _ -> addresses,
-                peer -> new PeerConnection(LinkSide.OUTBOUND, peer, new NoOwner()));
+                peer -> new PeerConnection(LinkSide.OUTBOUND, peer, new NoOwner()),
+                new PeerSecurity(
+                        PeerAuthentication.DISABLED,
+                        NodeId.of(0),
+                        PeerTlsMode.AUTO,
+                        KnownPeers.read(Path.of("/nonexistent"), 1),
+                        (_, _, _) -> {}));
     }
 
     private static InetAddress address(String text) {

@@ -116,7 +116,7 @@ class PeerMeshTest extends MeshFixture {
 
     @Test
     void connectionOnWhichNobodyAnswersIsReplaced() throws Exception {
-        Side zero = side(0, "key");
+        Side zero = side(0, "");
         try (ServerSocket silent =
                 new ServerSocket(ports[1], 5, InetAddress.getLoopbackAddress())) {
             silent.setSoTimeout((int) LIMIT.toMillis());

@@ -66,6 +66,11 @@ public record WatchdogSettings(
         return FailoverLimitSettings.of(values());
     }
 
+    /// Which peers may connect without TLS.
+    public PeerTlsMode peerTls() {
+        return PeerTlsMode.of(values());
+    }
+
     /// The checked values, for a record that reads its own parameters.
     ConfigValues values() {
         return new ConfigValues(effective);

@@ -150,6 +150,7 @@ class ParametersTest {
                     replication_max_loss    | -1   | 1MB   | -2   | -1kB
                     replication_stall_timeout | 0  | 1min  | -1   | x
                     backend_weight0         | 0    | 0.5   | -1   | 1e9
+                    peer_tls                | auto | Optional | on | 1
                     process_management_strategy | lazy | Aggressive | hard | 1
                     watchdog_protocol       | 3    | 4     | 5    | v4
                     """)

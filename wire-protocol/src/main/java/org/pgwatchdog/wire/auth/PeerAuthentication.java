@@ -4,7 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.bouncycastle.crypto.digests.MD5Digest;
 import org.bouncycastle.crypto.digests.SHA256Digest;
 import org.bouncycastle.crypto.macs.HMac;
@@ -65,6 +67,18 @@ public final class PeerAuthentication {
         return now.own().key.isEmpty()
                 || now.own().matches(text, digest)
                 || now.accepted().matches(text, digest);
+    }
+
+    /// Derives a secret of 32 bytes from each key, the own key first. It is an HMAC-SHA256, whatever the method is.
+    ///
+    /// @param purpose must differ from every text whose [#digest] is sent over the network
+    public List<byte[]> derive(String purpose) {
+        Keys now = keys;
+        byte[] message = purpose.getBytes(StandardCharsets.UTF_8);
+        return Stream.of(now.own().key, now.accepted().key)
+                .filter(key -> !key.isEmpty())
+                .map(key -> Signer.mac(Signer.keyed(key), message))
+                .toList();
     }
 
     /// True if `text` is one of the keys in clear.
@@ -132,13 +146,16 @@ public final class PeerAuthentication {
         }
 
         private String hmacSha256(byte[] message) {
-            HMac ready = hmac.orElseThrow();
+            return HexFormat.of().formatHex(mac(hmac.orElseThrow(), message));
+        }
+
+        private static byte[] mac(HMac ready, byte[] message) {
             byte[] result = new byte[ready.getMacSize()];
             synchronized (ready) {
                 ready.update(message, 0, message.length);
                 ready.doFinal(result, 0);
             }
-            return HexFormat.of().formatHex(result);
+            return result;
         }
     }
 

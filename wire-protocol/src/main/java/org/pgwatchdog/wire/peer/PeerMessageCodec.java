@@ -98,7 +98,7 @@ public final class PeerMessageCodec {
         }
     }
 
-    /// True if the digest in an ADD NODE is valid, or if no key is configured. False if the digest is missing or the
+    /// True if the digest in an ADD NODE or NODE INFO is valid, or if no key is configured. False if the digest is missing or the
     /// payload cannot be read.
     public boolean isAuthentic(PeerPacket addNodePacket) {
         if (!authentication.enabled()) {

@@ -54,6 +54,7 @@ public final class HostChecks {
                                 "own-ports",
                                 _ -> new OwnPortsCheck(settings, names, daemon).look()),
                         Check.of("peers", _ -> peers(network, daemon.status())),
+                        EncryptionCheck.of(settings, daemon),
                         HeartbeatsCheck.of(settings, daemon),
                         Check.of("delegate-ip", _ -> new DelegateIpCheck(settings, daemon).look()),
                         WitnessCheck.of(settings),
