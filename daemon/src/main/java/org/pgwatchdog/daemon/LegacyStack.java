@@ -8,11 +8,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.legacy.LegacyConfig;
 import org.pgwatchdog.core.legacy.LegacyEffect;
 import org.pgwatchdog.core.legacy.LegacyEvent;
 import org.pgwatchdog.core.legacy.LegacyWatchdog;
+import org.pgwatchdog.core.legacy.message.MemberIdentity;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.FailoverResult;
 import org.pgwatchdog.core.model.BackendStatuses;
@@ -29,6 +31,7 @@ import org.pgwatchdog.daemon.loop.Core;
 import org.pgwatchdog.daemon.loop.CoreLoop;
 import org.pgwatchdog.daemon.loop.FlightOrigin;
 import org.pgwatchdog.daemon.loop.FlightRecorder;
+import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.lifecheck.Lifecheck;
 import org.pgwatchdog.lifecheck.TrustedServerSettings;
@@ -65,6 +68,7 @@ final class LegacyStack implements ProtocolStack {
                                 authentication.enabled(),
                                 settings.bridge().failover().recoveryTimeout()),
                         this::tell,
+                        peer -> reportKeyless(parts.watchers().log(), peer),
                         parts.onFault());
         LegacyHeartbeats heartbeats = new LegacyHeartbeats(authentication, this::tell);
         this.lifecheck = parts.lifecheck(settings, heartbeats, this::offer);
@@ -139,6 +143,15 @@ final class LegacyStack implements ProtocolStack {
                         event instanceof LegacyEvent.RequestReceived
                                 || event instanceof LegacyEvent.RequestDistrusted
                                 || event instanceof LegacyEvent.HeartbeatHeard);
+    }
+
+    private static void reportKeyless(NoticeLog notices, MemberIdentity peer) {
+        notices.tell(
+                NoticeLog.PEER_NOT_AUTHENTICATED,
+                NoticeLevel.WARN,
+                "authentication failed for a connection with "
+                        + peer.host()
+                        + ": it has no wd_authkey, so its answers are ignored");
     }
 
     @Override

@@ -27,6 +27,9 @@ final class LegacyGate {
     /// @param source the sender's address, for people
     LegacyEvent judge(long exchange, byte[] bytes, String source) {
         LegacyPacket packet = codec.decode(bytes);
+        if (signed && codec.isKeyCheck(packet)) {
+            return new LegacyEvent.RequestDistrusted(exchange, packet.message(), source, "");
+        }
         LegacySignature signature = codec.check(packet);
         if (!signature.isAcceptable()) {
             return new LegacyEvent.RequestDistrusted(

@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +43,7 @@ public final class LegacyPeers implements AutoCloseable, OutboundExchange.Owner 
     private final Predicate<LegacyEvent> core;
     private final LegacyListener listener;
     private final Names names;
+    private final Optional<AnswerGate> answers;
     private final Map<MemberIdentity, AskQueue> queues = new TreeMap<>();
     private final List<OutboundExchange> underWay = new ArrayList<>();
 
@@ -52,13 +54,19 @@ public final class LegacyPeers implements AutoCloseable, OutboundExchange.Owner 
     public record Terms(boolean signed, Duration recoveryTimeout) {}
 
     /// @param core takes events; false if it refuses one
+    /// @param keyless is told about a peer whose answers are ignored because it has no key
     /// @param onFault is called if this class fails
     public LegacyPeers(
             EventLoop loop,
             LegacyPacketCodec codec,
             Terms terms,
             Predicate<LegacyEvent> core,
+            Consumer<MemberIdentity> keyless,
             Consumer<Throwable> onFault) {
+        this.answers =
+                terms.signed() && codec.generation().signs()
+                        ? Optional.of(new AnswerGate(this::begin, this::tell, keyless))
+                        : Optional.empty();
         this.loop = loop;
         this.guarded = new SafeExecutor(loop, onFault);
         this.codec = codec;
@@ -84,11 +92,13 @@ public final class LegacyPeers implements AutoCloseable, OutboundExchange.Owner 
     /// Sends a request to a peer, after the earlier ones to the same peer. The result is an `Answered` or `AskFailed`
     /// event.
     public void ask(LegacyEffect.Ask ask) {
-        guarded.run(() -> {
-            OutboundExchange exchange = new OutboundExchange(ask, codec, times, this);
-            underWay.add(exchange);
-            queueOf(ask.to()).add(exchange);
-        });
+        guarded.run(() -> begin(ask));
+    }
+
+    private void begin(LegacyEffect.Ask ask) {
+        OutboundExchange exchange = new OutboundExchange(ask, codec, times, this);
+        underWay.add(exchange);
+        queueOf(ask.to()).add(exchange);
     }
 
     /// Answers a request and closes its connection.
@@ -122,10 +132,14 @@ public final class LegacyPeers implements AutoCloseable, OutboundExchange.Owner 
     @Override
     public void ended(OutboundExchange exchange, LegacyEvent outcome) {
         underWay.remove(exchange);
-        if (!core.test(outcome)) {
-            LOG.debug("nobody takes {}", outcome);
-        }
+        answers.ifPresentOrElse(gate -> gate.ended(exchange.ask(), outcome), () -> tell(outcome));
         queueOf(exchange.ask().to()).ended(exchange);
+    }
+
+    private void tell(LegacyEvent outcome) {
+        if (!core.test(outcome)) {
+            LOG.debug("the core does not take {}", outcome);
+        }
     }
 
     /// Closes the listener and cancels all waiting requests. Answers that are already written are still sent, within

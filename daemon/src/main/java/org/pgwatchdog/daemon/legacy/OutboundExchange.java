@@ -116,7 +116,10 @@ final class OutboundExchange extends SimpleChannelInboundHandler<byte[]> {
             var _ = context.close();
             return;
         }
-        byte[] packet = codec.encodeRequest(ask.request(), times.next());
+        byte[] packet =
+                ask.exchange() == AnswerGate.KEY_CHECK
+                        ? codec.encodeKeyCheck(ask.request(), times.next())
+                        : codec.encodeRequest(ask.request(), times.next());
         sent = true;
         context.writeAndFlush(Unpooled.wrappedBuffer(packet))
                 .addListener(future -> {

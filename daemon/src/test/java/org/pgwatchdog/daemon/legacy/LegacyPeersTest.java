@@ -40,6 +40,7 @@ class LegacyPeersTest {
             new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final List<LegacyEvent> events = new CopyOnWriteArrayList<>();
     private final List<Throwable> faults = new CopyOnWriteArrayList<>();
+    private final List<MemberIdentity> keyless = new CopyOnWriteArrayList<>();
     private final int peerPort = FreePorts.next();
     private ScriptedNative peer;
     private LegacyPeers peers;
@@ -58,6 +59,7 @@ class LegacyPeersTest {
                                         WatchdogKey.of(KEY), AuthMethod.HMAC_SHA256)),
                         new LegacyPeers.Terms(true, Duration.ofSeconds(2)),
                         events::add,
+                        keyless::add,
                         faults::add);
         bound = peers.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
@@ -113,6 +115,22 @@ class LegacyPeersTest {
         assertThat(events)
                 .extracting(event -> ((LegacyEvent.Answered) event).exchange())
                 .containsExactly(1L, 2L, 3L, 4L, 5L);
+    }
+
+    @Test
+    void answersOfAPeerWithoutTheKeyDoNotCountEvenIfItsLastProcessHadTheKey() throws Exception {
+        peer.listen();
+        long first = ask("127.0.0.1", peer.described(PacketKind.ADD_REQ), LIMIT);
+        await().atMost(LIMIT).until(() -> outcomeOf(first).isPresent());
+        assertThat(outcomeOf(first)).containsInstanceOf(LegacyEvent.Answered.class);
+        assertThat(keyless).isEmpty();
+        peer.close();
+
+        peer = new ScriptedNative(peerPort, 20_001, 0, "", 1).listen();
+        long second = ask("127.0.0.1", peer.described(PacketKind.STAND_FOR_MASTER), LIMIT);
+
+        assertThat(failureOf(second)).isEqualTo(Failure.UNREACHABLE);
+        assertThat(keyless).hasSize(1);
     }
 
     @Test

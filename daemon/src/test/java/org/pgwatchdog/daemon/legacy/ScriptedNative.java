@@ -158,6 +158,11 @@ public final class ScriptedNative implements AutoCloseable {
                     socket.getInputStream().read();
                     continue;
                 }
+                if (!codec.check(codec.decode(packet)).isAcceptable()) {
+                    socket.getOutputStream()
+                            .write(codec.encodeAnswer(described(PacketKind.AUTH_FAILED)));
+                    continue;
+                }
                 LegacyMessage request = codec.decode(packet).message();
                 received.add(request);
                 Optional<LegacyMessage> answer = script.apply(request);

@@ -26,7 +26,7 @@ public sealed interface LegacyEvent {
     /// A request that must not be served: its hash is wrong, missing, or was seen before.
     ///
     /// @param source where it came from, for the log
-    /// @param why what is wrong with it
+    /// @param why what is wrong with it; empty if a peer only checks whether this node has a key
     record RequestDistrusted(long exchange, LegacyMessage request, String source, String why)
             implements LegacyEvent {}
 

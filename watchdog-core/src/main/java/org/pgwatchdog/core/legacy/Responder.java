@@ -78,11 +78,14 @@ final class Responder {
 
     /// Handles a request whose hash is wrong, missing, or was seen before.
     void distrusted(LegacyEvent.RequestDistrusted event) {
-        node.out()
-                .complain(
-                        NoticeCode.CONFIG_DIFFERS,
-                        "distrusted " + event.source() + " " + event.why(),
-                        "authentication of " + event.source() + " failed: " + event.why());
+        // A request without a reason is a peer's check whether this node has a key.
+        if (!event.why().isEmpty()) {
+            node.out()
+                    .complain(
+                            NoticeCode.CONFIG_DIFFERS,
+                            "distrusted " + event.source() + " " + event.why(),
+                            "authentication of " + event.source() + " failed: " + event.why());
+        }
         if (!isConsentToNatives(event.request())) {
             describe(event.exchange(), PacketKind.AUTH_FAILED);
         } else {

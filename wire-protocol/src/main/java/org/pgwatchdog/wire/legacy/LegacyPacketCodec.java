@@ -24,6 +24,9 @@ import org.pgwatchdog.wire.auth.PeerAuthentication;
 public final class LegacyPacketCodec {
     private static final WallTime UNSIGNED = WallTime.NONE;
 
+    /// A hash that is valid with no key, because it is not hexadecimal.
+    private static final String KEY_CHECK_HASH = "pgwatchdog-key-check";
+
     private final LegacyGeneration generation;
     private final PeerAuthentication authentication;
 
@@ -53,6 +56,20 @@ public final class LegacyPacketCodec {
             }
         }
         return bytes;
+    }
+
+    /// Encodes a request with an invalid hash, which a peer refuses if it has a key and serves if it has none. Only for a
+    /// generation that signs.
+    public byte[] encodeKeyCheck(LegacyMessage message, WallTime sent) {
+        ByteBuffer packet = ByteBuffer.wrap(encodeAnswer(message));
+        LegacyLayout.putTime(packet, LegacyLayout.SENT_SECONDS, sent);
+        return packet.put(LegacyLayout.HASH, KEY_CHECK_HASH.getBytes(StandardCharsets.US_ASCII))
+                .array();
+    }
+
+    /// Whether a request was made by [#encodeKeyCheck].
+    public boolean isKeyCheck(LegacyPacket request) {
+        return request.hash().equals(KEY_CHECK_HASH);
     }
 
     /// Encodes an answer: without time and hash, even if there is a key.
