@@ -108,7 +108,7 @@ public final class KnownPeers implements AutoCloseable {
         return Optional.ofNullable(kinds.get(nameOf(peer)));
     }
 
-    /// @return whether this is a change
+    /// Records how the peer has authenticated itself, and returns whether this is a change.
     boolean remember(NodeAddress peer, Kind kind) {
         boolean changed = kinds.put(nameOf(peer), kind) != kind;
         if (changed) {
