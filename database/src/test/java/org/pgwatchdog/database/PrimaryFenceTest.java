@@ -2,6 +2,7 @@ package org.pgwatchdog.database;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
@@ -215,6 +216,28 @@ class PrimaryFenceTest {
         server.kill();
 
         await().until(() -> processes().isEmpty());
+    }
+
+    /// A backend that is busy does not notice the death of its postmaster, and could still acknowledge a commit.
+    @Test
+    void busyBackendThatHasOutlivedItsPostmasterIsKilled() throws Exception {
+        Thread client =
+                Thread.ofPlatform()
+                        .start(() ->
+                                assertThatThrownBy(
+                                        () -> server.execute("DO $$ BEGIN LOOP END LOOP; END $$")));
+        await().until(() -> processes().stream().anyMatch(PrimaryFenceTest::runsDoBlock));
+        server.kill();
+
+        assertThat(fence.end(1, false)).isEqualTo(new Outcome.Stopped());
+
+        await().until(() -> processes().isEmpty() && !client.isAlive());
+    }
+
+    private static boolean runsDoBlock(long pid) {
+        return ProcessHandle.of(pid)
+                .filter(process -> WalReceivers.titleOf(process).strip().endsWith(" DO"))
+                .isPresent();
     }
 
     /// A new connection needs a new process of the primary, which a suspended one does not start.

@@ -125,6 +125,8 @@ class ChangedSettingsTest {
 
             try (Sql session = trio.session(0)) {
                 assertThat(session.ask("SELECT pg_sleep(0.3)")).hasSize(1);
+                assertThat(session.ask("SHOW search_path").getFirst())
+                        .containsExactly("pg_catalog");
             }
             Reply reply = trio.leader().carryOut(Order.of(Order.Kind.SWITCH_OVER, -1, 1));
 

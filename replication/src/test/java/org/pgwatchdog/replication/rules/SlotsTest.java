@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,5 +37,16 @@ final class SlotsTest {
         assertThat(new Slots(Set.of(0, 1), 100).surplus(own, free))
                 .as(name)
                 .isEqualTo(dropped ? List.of(slot) : List.of());
+    }
+
+    @Test
+    void formerPrimaryKeepsItsSlotsUntilAnotherServerIsThePrimary() {
+        Report standby = Reports.cutOff(0, 1, 900);
+        Report formerPrimary = Reports.flagged(Details.Flag.ISOLATED, standby);
+
+        assertThat(Slots.areStillNeeded(formerPrimary, Reports.view(-1))).isTrue();
+        assertThat(Slots.areStillNeeded(formerPrimary, Reports.view(0, 0))).isTrue();
+        assertThat(Slots.areStillNeeded(formerPrimary, Reports.view(1, 1))).isFalse();
+        assertThat(Slots.areStillNeeded(standby, Reports.view(-1))).isFalse();
     }
 }
