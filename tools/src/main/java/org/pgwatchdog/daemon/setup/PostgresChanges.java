@@ -2,9 +2,7 @@ package org.pgwatchdog.daemon.setup;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,37 +12,37 @@ import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.replication.ReplicationWiring;
 import org.pgwatchdog.daemon.service.PostgresUnit;
-import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.daemon.wiring.UserFiles;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.Prerequisites;
 import org.pgwatchdog.replication.ReplicationPlan;
-import org.pgwatchdog.session.Credential;
 
 /// What the PostgreSQL of this host lacks for `manage_replication`, as one list, and the changes that `--edit-postgresql` makes.
 final class PostgresChanges {
-    /// The default of `replication_user`. Only for this one does `setup` choose a password.
-    static final String OWN_USER = "pgwatchdog";
-
     private final WatchdogSettings settings;
     private final ReplicationRequest request;
     private final ReplicationPlan plan;
+    private final RolePasswords passwords;
     private final List<String> report = new ArrayList<>();
     private final List<FileChange> files = new ArrayList<>();
     private final List<SetupPlan.Action> actions = new ArrayList<>();
     private final List<String> restarts = new ArrayList<>();
     private boolean lacking;
-    private String password = "";
 
     PostgresChanges(WatchdogSettings settings, SetupRequest request, Path poolFile)
             throws SetupRefusal, IOException {
         this.settings = settings;
         this.request = request.replication();
         this.plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
+        this.passwords = new RolePasswords(settings, plan);
         if (!settings.replication().managed()) {
             return;
         }
-        password(request, poolFile);
+        passwords.plan(request, poolFile);
+        report.addAll(passwords.report());
+        files.addAll(passwords.files());
+        actions.addAll(passwords.actions());
+        lacking = passwords.isLacking();
         Map<Integer, LocalServer> servers =
                 request.root().equals(Path.of("/"))
                         ? ReplicationWiring.serversOf(settings)
@@ -78,43 +76,6 @@ final class PostgresChanges {
     /// Whether something stays undone that `--edit-postgresql` would do.
     boolean isLacking() {
         return lacking;
-    }
-
-    /// All hosts make the same password of the cluster's key, so that nobody has to carry one around.
-    private void password(SetupRequest setup, Path poolFile) throws IOException {
-        Credential known = plan.password().resolve(plan.user());
-        if (known instanceof Credential.Clear(String clear)) {
-            password = clear;
-        }
-        Optional<Path> file = settings.bridge().passwordFile().map(setup::onDisk);
-        if (!(known instanceof Credential.None)
-                || !plan.user().equals(OWN_USER)
-                || file.isEmpty()) {
-            return;
-        }
-        password = settings.auth().authentication().digest("password of " + OWN_USER);
-        report.add("for pgpool's own " + file.get() + ":");
-        report.add("  " + OWN_USER + ":TEXT...   # a password that each host makes of wd_authkey");
-        if (setup.editsPool()) {
-            files.add(appended(file.get(), List.of(OWN_USER + ":TEXT" + password), poolFile));
-            actions.add(() -> closeToOthers(file.get(), poolFile));
-        } else {
-            lacking = true;
-        }
-    }
-
-    private static String closeToOthers(Path file, Path poolFile) throws IOException {
-        Set<PosixFilePermission> rights = Files.getPosixFilePermissions(file);
-        if (!rights.remove(PosixFilePermission.OTHERS_READ)) {
-            return "";
-        }
-        rights.add(PosixFilePermission.GROUP_READ);
-        ServiceUser user =
-                ServiceUser.ofThisHost()
-                        .orElse(new ServiceUser(Files.getOwner(poolFile).getName()));
-        FileChange.giveTo(user.name(), file);
-        Files.setPosixFilePermissions(file, rights);
-        return "changed: only " + user.name() + " may read " + file;
     }
 
     private void look(int backend, LocalServer server) throws SetupRefusal {
@@ -214,7 +175,7 @@ final class PostgresChanges {
         actions.add(() -> {
             needs.reload();
             if (grants) {
-                needs.grant(lacks, password);
+                passwords.grant(needs, lacks);
             }
             return grants ? "done: the SQL above" : "";
         });
@@ -264,8 +225,7 @@ final class PostgresChanges {
     }
 
     /// A file with these lines at its end, unless it has them.
-    private static FileChange appended(Path file, List<String> lines, Path like)
-            throws IOException {
+    static FileChange appended(Path file, List<String> lines, Path like) throws IOException {
         String text = FileChange.read(file);
         String added =
                 lines.stream()

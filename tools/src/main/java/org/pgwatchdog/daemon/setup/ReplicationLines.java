@@ -90,7 +90,7 @@ final class ReplicationLines {
         }
         for (String key : List.of("sr_check_user", "health_check_user")) {
             if (conf.text(key).filter(user -> !user.equals("nobody")).isEmpty()) {
-                forPool.put(key, conf.text("replication_user").orElse(PostgresChanges.OWN_USER));
+                forPool.put(key, conf.text("replication_user").orElse(RolePasswords.OWN_USER));
             }
         }
         if (conf.text("connect_timeout").isEmpty()) {
