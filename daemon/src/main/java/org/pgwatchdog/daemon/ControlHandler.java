@@ -78,6 +78,9 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
         /// Carries out an order about the databases; blocks.
         ControlAnswer database(Order order);
 
+        /// Changes the key of the whole cluster; blocks.
+        ControlAnswer changeKey(ControlRequest.ChangeKey request);
+
         ControlAnswer reload();
 
         ControlAnswer dump();
@@ -119,6 +122,8 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
             case ControlRequest.Doctor doctor -> onVirtualThread(() -> services.examine(doctor));
             case ControlRequest.Database(Order order) ->
                     onVirtualThread(() -> services.database(order));
+            case ControlRequest.ChangeKey change ->
+                    onVirtualThread(() -> services.changeKey(change));
             case ControlRequest.Dump _ -> onVirtualThread(services::dump);
             case ControlRequest.Notify(HookNotice notice) -> notice(notice);
         };

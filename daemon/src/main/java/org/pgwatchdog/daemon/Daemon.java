@@ -35,6 +35,9 @@ import org.pgwatchdog.daemon.control.HookNotice;
 import org.pgwatchdog.daemon.explain.ExplanationCache;
 import org.pgwatchdog.daemon.http.HttpEndpoint;
 import org.pgwatchdog.daemon.http.LeaderPort;
+import org.pgwatchdog.daemon.key.KeyChange;
+import org.pgwatchdog.daemon.key.KeyOrders;
+import org.pgwatchdog.daemon.key.LocalKey;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.loop.ProcessClock;
 import org.pgwatchdog.daemon.peer.PeerOrders;
@@ -42,6 +45,7 @@ import org.pgwatchdog.daemon.placement.LocalServers;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.reach.Suspects;
+import org.pgwatchdog.daemon.replication.ManagedReplication;
 import org.pgwatchdog.daemon.replication.OrderJson;
 import org.pgwatchdog.daemon.restart.RestartMark;
 import org.pgwatchdog.daemon.restart.RestartNote;
@@ -107,6 +111,8 @@ public final class Daemon {
     private final ProtocolStack stack;
     private final NodeListeners listeners;
     private final ConfigReload reload;
+    private final LocalKey localKey;
+    private final KeyOrders orders;
     private final NodeBridge bridge;
     private final FencedDatabases databases;
     private final InterfaceMonitor interfaces;
@@ -139,6 +145,8 @@ public final class Daemon {
                         lease,
                         Optional.of(restartNote));
         this.suspects = new Suspects(this::clusterNow, notices, escalation::warmUp);
+        this.localKey = localKeyOf(options);
+        this.orders = new KeyOrders(this::peerOrders, localKey);
         var commands = new OperatorCommands();
         ControlHandler controlHandler = new ControlHandler(commands);
         this.bridge =
@@ -152,7 +160,7 @@ public final class Daemon {
                                 clock,
                                 notices,
                                 commands,
-                                this::peerOrders),
+                                () -> orders),
                         controlHandler);
         this.databases =
                 new FencedDatabases(
@@ -175,26 +183,39 @@ public final class Daemon {
                         controlHandler::handOver,
                         notices);
         this.reports = reportsOf(options);
-        StatusPages pages =
-                new StatusPages(
-                        reports::status,
-                        reports::metrics,
-                        new ExplanationCache(nodeHistory::explain),
-                        nodeHistory.history()::entries);
-        this.listeners =
-                NodeListeners.of(
-                        stack,
-                        controlServer(settings, controlHandler),
-                        new HttpEndpoint(loops.operators(), pages.byPath(), pages.feeds()),
-                        settings.control().httpListen(),
-                        settings.control().leaderListen().map(at -> leaderPort(at, lease)),
-                        notices);
+        this.listeners = listenersOf(controlHandler, lease);
         this.reload = new ConfigReload(options, notices, () -> this.settings, this::take);
         this.interfaces =
                 new InterfaceMonitor(
                         settings.vip().monitoredInterfaces(),
                         vip.local() ? vip.address() : Optional.empty(),
                         this::networkChanged);
+    }
+
+    private NodeListeners listenersOf(ControlHandler controlHandler, HeldLease lease) {
+        StatusPages pages =
+                new StatusPages(
+                        reports::status,
+                        reports::metrics,
+                        new ExplanationCache(nodeHistory::explain),
+                        nodeHistory.history()::entries);
+        return NodeListeners.of(
+                stack,
+                controlServer(settings, controlHandler),
+                new HttpEndpoint(loops.operators(), pages.byPath(), pages.feeds()),
+                settings.control().httpListen(),
+                settings.control().leaderListen().map(at -> leaderPort(at, lease)),
+                notices);
+    }
+
+    private LocalKey localKeyOf(RunOptions options) {
+        return new LocalKey(
+                new LocalKey.Node(
+                        options.files(),
+                        () -> this.settings,
+                        this::reload,
+                        () -> bridge.replication().map(ManagedReplication::password),
+                        notices));
     }
 
     private static List<PrimaryFence.Server> serversToFence(WatchdogSettings settings) {
@@ -307,7 +328,9 @@ public final class Daemon {
                             LifecheckStatus.STARTED,
                             "the life check runs"));
         }
+        orders.start();
         bridge.start();
+        localKey.start();
         watches.start();
         escalation.standBy();
     }
@@ -508,6 +531,7 @@ public final class Daemon {
             boolean released = escalation.close(FORCED_RELEASE_TIMEOUT);
             Closings.run(
                     watches::close,
+                    localKey::close,
                     escalation.vip()::close,
                     stack.lifecheck()::close,
                     interfaces::close,
@@ -577,6 +601,13 @@ public final class Daemon {
             return bridge.replication()
                     .map(managed -> ControlAnswer.of(OrderJson.of(managed.carryOut(order))))
                     .orElseGet(() -> ControlAnswer.done("manage_replication is off"));
+        }
+
+        @Override
+        public ControlAnswer changeKey(ControlRequest.ChangeKey request) {
+            return CoreAnswers.await(clusterNow())
+                    .map(now -> new KeyChange(settings, now, localKey, orders).run(request))
+                    .orElseGet(() -> ControlAnswer.failed("the node is stopping or overloaded"));
         }
 
         @Override

@@ -159,6 +159,11 @@ class ControlHandlerTest {
         }
 
         @Override
+        public ControlAnswer changeKey(ControlRequest.ChangeKey request) {
+            return ControlAnswer.done("");
+        }
+
+        @Override
         public ControlAnswer reload() {
             return ControlAnswer.done("");
         }

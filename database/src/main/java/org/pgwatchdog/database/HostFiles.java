@@ -56,11 +56,7 @@ final class HostFiles {
     /// @return whether a setting has changed
     static boolean write(DataDirectory data, Path directory, Upstream upstream) throws IOException {
         if (!upstream.password().isEmpty()) {
-            String password = upstream.password().replace("\\", "\\\\").replace(":", "\\:");
-            Disk.replace(
-                    directory,
-                    PASSWORDS,
-                    ("*:*:*:*:" + password + "\n").getBytes(StandardCharsets.UTF_8));
+            writePassword(directory, upstream.password());
         }
         Path file = directory.resolve(AUTO);
         // Each byte stays what it is, whatever the encoding.
@@ -74,6 +70,15 @@ final class HostFiles {
                         + line("primary_conninfo", conninfo(data, upstream))
                         + line("primary_slot_name", upstream.slot());
         return Disk.replace(directory, AUTO, after.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /// Writes the password file that the WAL receiver reads whenever it connects.
+    static void writePassword(Path directory, String password) throws IOException {
+        String escaped = password.replace("\\", "\\\\").replace(":", "\\:");
+        Disk.replace(
+                directory,
+                PASSWORDS,
+                ("*:*:*:*:" + escaped + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     private static String line(String key, String value) {

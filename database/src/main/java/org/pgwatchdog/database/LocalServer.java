@@ -330,6 +330,13 @@ public final class LocalServer {
         return changed;
     }
 
+    /// Sets the password for the next connection of its WAL receiver. The current connection is not affected.
+    public void usePassword(String password) throws IOException {
+        if (!data.isEmpty()) {
+            HostFiles.writePassword(data.path(), password);
+        }
+    }
+
     /// Logs in at a server as its own receiver would. Does nothing if its installation has no `psql`.
     ///
     /// @param version of that server

@@ -12,6 +12,7 @@ import java.util.Optional;
 /// | form | meaning |
 /// |---|---|
 /// | empty | look the user up in `poolPasswd`; the entry has one of the forms below |
+/// | `file:` + path | read from that file at each use; its text has one of the forms below |
 /// | `AES` + base64 | encrypted by `pg_enc` with the content of `keyFile` |
 /// | `TEXT` + anything | the rest, in clear text |
 /// | `md5` + 32 characters | a hash (natives refuse it for the life check) |
@@ -28,6 +29,7 @@ public record PoolPassword(
     public static final PoolPassword NONE =
             new PoolPassword("", "", Optional.empty(), Optional.empty());
 
+    private static final String FILE = "file:";
     private static final String AES = "AES";
     private static final String TEXT = "TEXT";
     private static final String MD5 = "md5";
@@ -44,6 +46,10 @@ public record PoolPassword(
     ///
     /// @throws IOException if a required file cannot be read or is invalid; names file and cause
     public Credential resolve(String user) throws IOException {
+        if (configured.startsWith(FILE + "/")) {
+            Path file = Path.of(configured.substring(FILE.length()));
+            return usable(read(file).replaceFirst("[\r\n]+$", ""), file.toString());
+        }
         if (!configured.isEmpty()) {
             return usable(configured, key);
         }

@@ -97,8 +97,22 @@ public final class Prerequisites {
     }
 
     public boolean hasRole() throws IOException {
-        return isTrue(
-                "EXISTS (SELECT FROM pg_roles WHERE rolname = " + Sql.literal(plan.user()) + ")");
+        return hasRole(plan.user());
+    }
+
+    private boolean hasRole(String name) throws IOException {
+        return isTrue(RoleLookup.exists(name));
+    }
+
+    /// The roles whose names begin with this text.
+    public List<String> rolesBeginningWith(String prefix) throws IOException {
+        return ask(
+                        "SELECT rolname FROM pg_roles WHERE starts_with(rolname, "
+                                + Sql.literal(prefix)
+                                + ") ORDER BY 1")
+                .stream()
+                .map(List::getFirst)
+                .toList();
     }
 
     /// Whether nobody has made a database or a table in it.
@@ -263,7 +277,7 @@ public final class Prerequisites {
 
     private List<Lack> ofRole() throws IOException {
         String name = Sql.literal(plan.user());
-        String role = identifier();
+        String role = identifier(plan.user());
         boolean exists = hasRole();
         List<Lack> lacks = new ArrayList<>();
         if (!exists) {
@@ -312,31 +326,57 @@ public final class Prerequisites {
         return lacks;
     }
 
-    private String identifier() {
-        return plan.user().matches("pgwatchdog|repl(icator)?")
-                ? plan.user()
-                : '"' + plan.user().replace("\"", "\"\"") + '"';
+    /// What the server lacks for a role that only checks health and replication. Without `pg_read_all_stats`, most columns of
+    /// `pg_stat_replication` and `pg_stat_wal_receiver` are null.
+    public List<Lack> ofCheckRole(String name) throws IOException {
+        return hasRole(name)
+                ? List.of()
+                : List.of(
+                        new Lack(
+                                Place.ROLE,
+                                "CREATE ROLE "
+                                        + identifier(name)
+                                        + " LOGIN IN ROLE pg_read_all_stats;",
+                                "sr_check_user and health_check_user"));
+    }
+
+    private static String identifier(String role) {
+        return role.matches("pgwatchdog[a-z0-9_]*|repl(icator)?")
+                ? role
+                : '"' + role.replace("\"", "\"\"") + '"';
     }
 
     /// Runs the SQL of these lacks on the server, which must be a primary.
     ///
     /// @param password for a role that is made; may be empty. One that exists keeps its own
     public void grant(List<Lack> lacks, String password) throws IOException {
-        // No standby may be there yet to confirm it, and no log is to have the password.
+        grant(lacks, hasRole() || password.isEmpty() ? Map.of() : Map.of(plan.user(), password));
+    }
+
+    /// Runs the SQL of these lacks and sets these passwords, in one transaction. The server must be a primary.
+    ///
+    /// @param passwords by the names of their roles
+    public void grant(List<Lack> lacks, Map<String, String> passwords) throws IOException {
+        // No standby may be there yet to confirm the commit. Neither the log nor a statistics view
+        // may show a password.
         StringBuilder sql =
                 new StringBuilder(
-                        "SET synchronous_commit = local; SET log_statement = none; SET log_min_duration_statement = -1; SET password_encryption = 'scram-sha-256';\n");
+                        """
+                        SET synchronous_commit = local; SET password_encryption = 'scram-sha-256';
+                        SET log_statement = none; SET log_min_duration_statement = -1; SET log_min_error_statement = panic;
+                        SET track_activities = off; SET pg_stat_statements.track = 'none';
+                        BEGIN;
+                        """);
         lacks.stream()
                 .filter(lack -> lack.place() == Place.ROLE)
                 .forEach(lack -> sql.append(lack.line()).append('\n'));
-        if (!hasRole() && !password.isEmpty()) {
-            sql.append("ALTER ROLE ")
-                    .append(identifier())
-                    .append(" PASSWORD ")
-                    .append(Sql.literal(password))
-                    .append(";\n");
-        }
-        List<List<String>> _ = ask(sql.toString());
+        passwords.forEach((role, password) ->
+                sql.append("ALTER ROLE ")
+                        .append(identifier(role))
+                        .append(" PASSWORD ")
+                        .append(Sql.literal(password))
+                        .append(";\n"));
+        List<List<String>> _ = ask(sql + "COMMIT;\n");
     }
 
     /// Has the server read its files again.

@@ -11,6 +11,9 @@ public final class ControlLimits {
     /// How long the daemon may take to answer. A switchover takes the longest.
     public static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(60);
 
+    /// How long the client waits for a change of the key. The daemon continues after this time.
+    public static final Duration KEY_CHANGE_TIMEOUT = Duration.ofMinutes(3);
+
     /// Maximum time limit that a `doctor` request may set.
     public static final Duration DOCTOR_MAX = Duration.ofSeconds(30);
 

@@ -2,6 +2,7 @@ package org.pgwatchdog.daemon.control;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.pgwatchdog.core.message.RecoveryPhase;
 import org.pgwatchdog.core.model.NodeId;
@@ -73,6 +74,17 @@ public sealed interface ControlRequest {
     /// Carries out an order about the databases. The answer's data are the reply; none without `manage_replication`.
     record Database(Order order) implements ControlRequest {}
 
+    /// Changes the key of the whole cluster. [#toString] reveals no key.
+    ///
+    /// @param currentKey proves that the client may read the key
+    /// @param newKey empty to have one generated
+    record ChangeKey(String currentKey, Optional<String> newKey) implements ControlRequest {
+        @Override
+        public String toString() {
+            return command();
+        }
+    }
+
     /// The value of the JSON key `command`.
     default String command() {
         return switch (this) {
@@ -89,6 +101,7 @@ public sealed interface ControlRequest {
             case Dump _ -> "dump";
             case Notify _ -> "notify";
             case Database _ -> "database";
+            case ChangeKey _ -> "change-key";
         };
     }
 
@@ -98,6 +111,7 @@ public sealed interface ControlRequest {
             case Notify _ -> ControlLimits.NOTICE_TIMEOUT.plus(ControlLimits.NOTICE_ALLOWANCE);
             case Recovery _ -> ControlLimits.RECOVERY_TIMEOUT.plus(ControlLimits.NOTICE_ALLOWANCE);
             case Database(Order order) -> order.kind().limit().plus(ControlLimits.ANSWER_TIMEOUT);
+            case ChangeKey _ -> ControlLimits.KEY_CHANGE_TIMEOUT;
             case Doctor(_, _, Duration limit) -> limit.plus(ControlLimits.DOCTOR_ALLOWANCE);
             case Status _,
                     Stop _,
@@ -125,6 +139,8 @@ public sealed interface ControlRequest {
                     json.put("files", files).put("fix", fix).put("limitMs", limit.toMillis());
             case Notify(HookNotice notice) -> notice.addTo(json);
             case Database(Order order) -> json.put("order", OrderJson.of(order));
+            case ChangeKey(String currentKey, Optional<String> newKey) ->
+                    json.put("currentKey", currentKey).putIfPresent("newKey", newKey);
             case Status _, Stop _, Reload _, Pause _, BackendErrors _, Dump _ -> {}
         }
         return json.toString();
@@ -154,6 +170,8 @@ public sealed interface ControlRequest {
             case "doctor" -> doctor(json);
             case "dump" -> new Dump();
             case "database" -> new Database(OrderJson.order(json.object("order").members()));
+            case "change-key" ->
+                    new ChangeKey(json.text("currentKey"), json.optional("newKey", json::text));
             case "notify" -> new Notify(HookNotice.of(json));
             default -> throw new IllegalArgumentException("unknown command \"" + command + "\"");
         };

@@ -3,6 +3,7 @@ package org.pgwatchdog.daemon.replication;
 import com.google.gson.JsonParseException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -16,8 +17,10 @@ import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.peer.PeerOrders;
 import org.pgwatchdog.daemon.status.NoticeLog;
+import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Replication;
+import org.pgwatchdog.replication.ReplicationPlan;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.rules.Report;
 
@@ -29,6 +32,7 @@ public final class ManagedReplication implements AutoCloseable {
     private final PoolBridge bridge;
     private final NodeCluster cluster;
     private final Replication replication;
+    private final RolePassword password;
 
     /// What it needs of its node.
     ///
@@ -49,12 +53,16 @@ public final class ManagedReplication implements AutoCloseable {
         this.node = node;
         this.bridge = bridge;
         this.cluster = new NodeCluster(settings, node, bridge, clients);
+        ReplicationPlan plan = ReplicationWiring.planOf(settings, keyFile);
+        Map<Integer, LocalServer> servers = ReplicationWiring.serversOf(settings);
         this.replication =
-                new Replication(
-                        ReplicationWiring.planOf(settings, keyFile),
-                        ReplicationWiring.limitsOf(settings),
-                        ReplicationWiring.serversOf(settings),
-                        cluster);
+                new Replication(plan, ReplicationWiring.limitsOf(settings), servers, cluster);
+        this.password = new RolePassword(settings, plan, servers, cluster);
+    }
+
+    /// This node's part in changing the password of `replication_user`.
+    public RolePassword password() {
+        return password;
     }
 
     /// Returns at once.

@@ -1,5 +1,6 @@
 package org.pgwatchdog.bridge.conf;
 
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -11,7 +12,8 @@ import java.util.regex.Pattern;
 ///
 /// @param managed `manage_replication`
 /// @param user `replication_user`
-/// @param password `replication_password` as written: clear, `TEXT…` or `AES…`; empty = look it up in `pool_passwd`
+/// @param password `replication_password` as written: clear, `TEXT…` or `AES…`; empty = look it up in `pool_passwd`;
+///     `file:PATH` if it is in the [#passwordFile]
 /// @param options `replication_options`
 /// @param slotLimit `replication_slot_limit` in bytes
 /// @param autoCopy `replication_auto_copy`
@@ -22,6 +24,9 @@ public record ReplicationSettings(
         String options,
         long slotLimit,
         boolean autoCopy) {
+    /// The name of the file in which `setup` stores the password of `replication_user`.
+    public static final String PASSWORD_FILE = "role_password";
+
     static final String MANAGE = "manage_replication";
 
     /// Words that pgwatchdog writes into `primary_conninfo` itself, or that must not stand there.
@@ -55,6 +60,13 @@ public record ReplicationSettings(
                 values.text("replication_options").strip(),
                 Long.parseLong(values.text("replication_slot_limit")),
                 values.flag("replication_auto_copy"));
+    }
+
+    /// The file that `setup` has written for the password; empty if the password is anywhere else.
+    public Optional<Path> passwordFile() {
+        return Optional.of(password.reveal())
+                .filter(text -> text.startsWith(SecretFile.PREFIX) && text.endsWith(PASSWORD_FILE))
+                .map(text -> Path.of(text.substring(SecretFile.PREFIX.length())));
     }
 
     /// The `application_name` that a backend has as a standby.

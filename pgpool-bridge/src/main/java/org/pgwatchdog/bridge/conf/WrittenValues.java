@@ -60,7 +60,21 @@ final class WrittenValues {
                     .ifPresent(before -> warnOfOverriding(before, winner));
         }
         winners.values().forEach(this::judge);
+        Optional.ofNullable(winners.get("wd_authkey"))
+                .filter(WrittenValues::isFile)
+                .map(written -> accepted.get(written.key()))
+                .ifPresent(this::splitKeyFile);
         return this;
+    }
+
+    /// The second line of a [KeyFile] takes the place of `wd_authkey_accepted`.
+    private void splitKeyFile(ConfEntry entry) {
+        KeyFile keys = KeyFile.parse(entry.value());
+        if (keys.stage() != KeyFile.Stage.SINGLE) {
+            String second = "wd_authkey_accepted";
+            accepted.put(entry.key(), new ConfEntry(entry.key(), keys.key(), entry.source()));
+            accepted.put(second, new ConfEntry(second, keys.other(), entry.source()));
+        }
     }
 
     /// Typed access to the valid values, which reports to the same lists.
@@ -215,7 +229,11 @@ final class WrittenValues {
                 warn(entry, "the file " + file + " can be read by everybody", "mode 0600");
             }
             if (!text.isEmpty()) {
-                return Optional.of(text);
+                // This file changes while the daemon runs, so it is read at each login.
+                boolean isReadLater =
+                        entry.key().equals("replication_password")
+                                && file.endsWith(ReplicationSettings.PASSWORD_FILE);
+                return Optional.of(isReadLater ? SecretFile.PREFIX + file.toAbsolutePath() : text);
             }
             refuse(entry, "the file " + file + " is empty", valid);
         } catch (IOException unusable) {

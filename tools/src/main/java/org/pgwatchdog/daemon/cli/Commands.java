@@ -26,6 +26,7 @@ import picocli.CommandLine.Spec;
             SwitchoverCommand.class,
             StopCommand.class,
             ReloadCommand.class,
+            ChangeKeyCommand.class,
             PauseCommand.class,
             ResumeCommand.class,
             DatabaseCommand.class,
