@@ -41,6 +41,7 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NewClusterIT {
     private static final Duration STEP = Duration.ofMinutes(3);
+    private static final String PASSWORD_FILE = "/etc/pgwatchdog/role_password";
     private static final List<Integer> ALL = List.of(0, 1, 2);
 
     private final List<SystemdHost> machines = new ArrayList<>();
@@ -124,12 +125,93 @@ class NewClusterIT {
                 .orThrow();
         write();
         assertThat(machines.get(1).run(STEP, "pgwatchdog", "doctor").output())
-                .containsPattern("\nreplication +ok");
+                .containsPattern("\nreplication +ok")
+                .containsPattern("\nroles +ok")
+                .contains("wd_authkey is weak");
         production.assertHostFilesAreUnchanged();
     }
 
+    /// Debian's pool_hba.conf trusts local users, and with the method `password` Pgpool-II can pass a password on.
     @Test
     @Order(2)
+    void privilegedRoleCannotLogInThroughPgpool() {
+        String password = sh(1, "cat " + PASSWORD_FILE).strip();
+        assertThat(logIn("pg1", 5432, "pgwatchdog", password).exit()).isZero();
+        sh(
+                1,
+                "cd /etc/pgpool2; cp -p pgpool.conf pool_hba.conf /tmp; echo enable_pool_hba = on >>pgpool.conf");
+        for (String method : List.of("trust", "password")) {
+            sh(
+                    1,
+                    "echo host all all 0.0.0.0/0 "
+                            + method
+                            + " >/etc/pgpool2/pool_hba.conf; systemctl reload pgpool2");
+            Await.until(
+                    "the method " + method,
+                    STEP,
+                    () ->
+                            (logIn("pg2", 9999, "app", "wrong").exit() == 0)
+                                            == method.equals("trust")
+                                    ? Optional.empty()
+                                    : Optional.of("not in force yet"));
+            assertThat(logIn("pg2", 9999, "pgwatchdog", password).errors())
+                    .as(method)
+                    .containsPattern("failed to authenticate|authentication failed");
+        }
+        sh(1, "cd /tmp; cp -p pgpool.conf pool_hba.conf /etc/pgpool2; systemctl reload pgpool2");
+    }
+
+    /// The later steps fail over, rewind, copy and restart with the new key and password.
+    @Test
+    @Order(3)
+    void keyAndPasswordChangeWhileAClientWrites() {
+        String old = sh(0, "cat " + PASSWORD_FILE).strip();
+        Command split = machines.get(1).run(STEP, "pgwatchdog", "setup", "--authkey", "another");
+        assertThat(split.errors()).contains("run pgwatchdog change-key");
+
+        String output =
+                sh(
+                        2,
+                        """
+                        insert() { psql -Xq 'host=%s port=9999 user=app password=secret dbname=postgres' \\
+                            -c 'INSERT INTO written VALUES (0); DELETE FROM written WHERE n = 0'; }
+                        (until [ -e /tmp/changed ]; do insert; sleep 0.1; done; insert) & client=$!
+                        pgwatchdog change-key || failed=1
+                        touch /tmp/changed; wait $client; [ -z "$failed" ]
+                        """
+                                .formatted(hosts.vip()));
+
+        String key = output.lines().toList().getLast().strip();
+        ALL.forEach(id -> assertThat(sh(id, "cat /etc/pgwatchdog/authkey")).isEqualTo(key + "\n"));
+        // As on a host that is added later.
+        String derived =
+                sh(0, "printf 'password of pgwatchdog' | openssl dgst -r -sha256 -hmac " + key)
+                        .split(" ", -1)[0];
+        assertThat(logIn("pg1", 5432, "pgwatchdog", derived).exit()).isZero();
+        assertThat(logIn("pg1", 5432, "pgwatchdog", old).errors())
+                .contains("password authentication failed");
+        assertThat(sh(2, "cat " + DATA + "/pgwatchdog.pgpass")).contains(derived);
+        assertThat(primary()).isZero();
+
+        assertThat(machines.get(2).run(STEP, "pgwatchdog", "doctor").output())
+                .containsPattern("\nauthkey +ok")
+                .contains("pgwatchdog setup --update-roles");
+        String next = sh(2, "pgwatchdog setup --update-roles").replaceFirst("(?s).*\nnext: ", "");
+        sh(2, next);
+        awaitCluster(0);
+        assertThat(machines.get(2).run(STEP, "pgwatchdog", "doctor").output())
+                .containsPattern("\nbackend-logins +ok")
+                .contains("DROP ROLE pgwatchdog_check_");
+    }
+
+    private Command logIn(String host, int port, String user, String password) {
+        String login = "host=%s port=%d user=%s password=%s dbname=postgres connect_timeout=20";
+        return machines.get(1)
+                .run("psql", "-Xw", login.formatted(host, port, user, password), "-c", "SELECT 1");
+    }
+
+    @Test
+    @Order(4)
     void killedPrimaryIsReplacedAndComesBackInItsUnit() {
         awaitRows();
 
@@ -143,7 +225,7 @@ class NewClusterIT {
     }
 
     @Test
-    @Order(3)
+    @Order(5)
     void switchoverOfABusyPrimaryWithAHangingArchiveLeavesNoGap() {
         int old = primary();
         production.setArchiveHangs(old, true);
@@ -163,7 +245,7 @@ class NewClusterIT {
     }
 
     @Test
-    @Order(4)
+    @Order(6)
     void standbyWithAFullDiskIsNamedAndComesBackWhenThereIsRoom() {
         sh(
                 2,
@@ -193,7 +275,7 @@ class NewClusterIT {
     }
 
     @Test
-    @Order(5)
+    @Order(7)
     void emptyHostGetsACopy() {
         sh(1, "systemctl stop " + UNIT + "; rm -r " + DATA + "/* " + TABLESPACE + "/*");
         awaitStatus(status -> status.contains("pgwatchdog database copy 1"));
@@ -208,7 +290,7 @@ class NewClusterIT {
 
     /// As a reboot stops and starts them.
     @Test
-    @Order(6)
+    @Order(8)
     void primarysHostGoesDownUnannouncedAndThenAllDo() {
         String services = " pgwatchdog pgpool2 " + UNIT;
         sh(0, "systemctl stop" + services);
@@ -226,7 +308,7 @@ class NewClusterIT {
     }
 
     @Test
-    @Order(7)
+    @Order(9)
     void busyPrimaryThatCrashesWithUnsentWalIsRewound() {
         int old = primary();
         production.makeBusy(old);
@@ -254,7 +336,7 @@ class NewClusterIT {
 
     /// As the `failover_command` of a native watchdog, and a script after it.
     @Test
-    @Order(8)
+    @Order(10)
     void commandsDoTheSameWithoutDaemons() {
         int old = primary();
         int next = (old + 1) % ALL.size();
@@ -266,7 +348,7 @@ class NewClusterIT {
         awaitRows();
         String pgpass =
                 """
-                sed -n 's/^pgwatchdog:TEXT/*:*:*:pgwatchdog:/p' /etc/pgpool2/pool_passwd |
+                sed 's/^/*:*:*:pgwatchdog:/' /etc/pgwatchdog/role_password |
                     install -o postgres -m 600 /dev/stdin ~postgres/.pgpass
                 """;
         ALL.forEach(id -> sh(id, pgpass + "systemctl stop pgpool2 pgwatchdog"));

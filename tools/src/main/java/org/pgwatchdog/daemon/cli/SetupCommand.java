@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.cli;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.pgwatchdog.daemon.setup.Setup;
 import org.pgwatchdog.daemon.setup.SetupPlan;
 import org.pgwatchdog.daemon.setup.SetupRefusal;
 import org.pgwatchdog.daemon.setup.SetupRequest;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -89,13 +91,28 @@ final class SetupCommand implements Callable<Integer> {
             names = "--authkey",
             paramLabel = "KEY",
             arity = "0..1",
-            interactive = true,
-            echo = false,
+            fallbackValue = KeyPrompt.ASK,
             description = {
                 "The key of the cluster, the same on each node; default: wd_authkey of pgpool.conf.",
-                "Without KEY it is asked for."
+                "Without KEY, it is read from the terminal or from standard input. On a terminal, an empty"
+                        + " answer has the effect of --generate-authkey."
             })
-    private char @Nullable [] key;
+    private @Nullable String key;
+
+    @Option(
+            names = "--generate-authkey",
+            description =
+                    "For the first host of a new cluster: generate a strong key, and print it for --authkey on the"
+                            + " other hosts. A host that has a key keeps it.")
+    private boolean generatesKey;
+
+    @Option(
+            names = "--update-roles",
+            description =
+                    "Give Pgpool-II's checks the unprivileged role that belongs to the current key, and block the"
+                            + " role pgwatchdog in pool_passwd. Implies --edit-pgpool and --edit-postgresql. Run it"
+                            + " on the primary's host first.")
+    private boolean updatesRoles;
 
     @Option(
             names = "--node-id",
@@ -143,18 +160,38 @@ final class SetupCommand implements Callable<Integer> {
         return 0;
     }
 
-    private SetupRequest request() {
+    /// An empty line from a pipe is refused as an empty key. Otherwise a script with an unset variable would give each host
+    /// a different key.
+    private Optional<String> key() throws IOException {
+        CommandLine line = Objects.requireNonNull(spec).commandLine();
+        if (key != null && generatesKey) {
+            throw new CommandLine.ParameterException(
+                    line, "give either --authkey or --generate-authkey");
+        }
+        if (!KeyPrompt.ASK.equals(key)) {
+            return Optional.ofNullable(key);
+        }
+        String hint = Terminal.isThere() ? " (on the first host, press Enter to generate one)" : "";
+        Optional<String> answer = KeyPrompt.read("Key of the cluster" + hint, line.getErr());
+        generatesKey = Terminal.isThere() && answer.filter(String::isEmpty).isPresent();
+        return generatesKey ? Optional.empty() : Optional.of(answer.orElse(""));
+    }
+
+    private SetupRequest request() throws IOException {
+        Optional<String> given = key();
         return new SetupRequest(
                 root.toAbsolutePath().normalize(),
                 Optional.ofNullable(file),
                 nodes.stream().map(String::strip).toList(),
                 Optional.ofNullable(vip),
-                Optional.ofNullable(key).map(String::new),
+                given,
+                generatesKey,
                 nodeId == null ? OptionalInt.empty() : OptionalInt.of(nodeId),
-                editsPool,
+                editsPool || updatesRoles,
                 new ReplicationRequest(
                         managesReplication || editsPostgres || primary != null,
-                        editsPostgres,
+                        editsPostgres || updatesRoles,
+                        updatesRoles,
                         Optional.ofNullable(primary).map(String::strip)),
                 Optional.ofNullable(witnessStore));
     }

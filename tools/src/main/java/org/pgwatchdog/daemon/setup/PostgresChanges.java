@@ -19,7 +19,6 @@ import org.pgwatchdog.replication.ReplicationPlan;
 
 /// What the PostgreSQL of this host lacks for `manage_replication`, as one list, and the changes that `--edit-postgresql` makes.
 final class PostgresChanges {
-    private final WatchdogSettings settings;
     private final ReplicationRequest request;
     private final ReplicationPlan plan;
     private final RolePasswords passwords;
@@ -29,12 +28,11 @@ final class PostgresChanges {
     private final List<String> restarts = new ArrayList<>();
     private boolean lacking;
 
-    PostgresChanges(WatchdogSettings settings, SetupRequest request, Path poolFile)
+    PostgresChanges(WatchdogSettings settings, SetupRequest request, Path poolFile, RoleLines roles)
             throws SetupRefusal, IOException {
-        this.settings = settings;
         this.request = request.replication();
         this.plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
-        this.passwords = new RolePasswords(settings, plan);
+        this.passwords = new RolePasswords(settings, plan, roles);
         if (!settings.replication().managed()) {
             return;
         }
@@ -71,6 +69,11 @@ final class PostgresChanges {
     /// The units of the servers that need a restart.
     List<String> restarts() {
         return restarts;
+    }
+
+    /// See [RolePasswords#needsSecondRun].
+    boolean needsSecondRun() {
+        return passwords.needsSecondRun();
     }
 
     /// Whether something stays undone that `--edit-postgresql` would do.
@@ -139,7 +142,7 @@ final class PostgresChanges {
                             + ": name this host with --primary, or stop it and empty its directory");
         }
         List<Prerequisites.Lack> lacks =
-                needs.lacks(request.primary().isPresent()).stream()
+                passwords.lacks(needs, request.primary().isPresent()).stream()
                         .filter(lack -> !copied || lack.place() != Prerequisites.Place.ROLE)
                         .toList();
         report.add(name + (lacks.isEmpty() ? " lacks nothing" : " lacks:"));
@@ -225,7 +228,8 @@ final class PostgresChanges {
     }
 
     /// A file with these lines at its end, unless it has them.
-    static FileChange appended(Path file, List<String> lines, Path like) throws IOException {
+    private static FileChange appended(Path file, List<String> lines, Path like)
+            throws IOException {
         String text = FileChange.read(file);
         String added =
                 lines.stream()

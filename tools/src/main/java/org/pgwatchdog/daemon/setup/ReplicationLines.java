@@ -1,6 +1,7 @@
 package org.pgwatchdog.daemon.setup;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,9 +14,11 @@ final class ReplicationLines {
     private final Configuration conf;
     private final Host host;
     private final SetupRequest request;
+    private final RoleLines roles;
     private final Map<String, String> forPool = new LinkedHashMap<>();
 
-    ReplicationLines(Configuration conf, Host host, SetupRequest request) {
+    ReplicationLines(Configuration conf, Host host, SetupRequest request, RoleLines roles) {
+        this.roles = roles;
         this.conf = conf;
         this.host = host;
         this.request = request;
@@ -46,6 +49,9 @@ final class ReplicationLines {
                 failoverLimits(own);
             }
         } else if (!conf.managesReplication()) {
+            if (request.replication().updatesRoles()) {
+                throw new SetupRefusal("--update-roles needs manage_replication = on");
+            }
             return;
         }
         if (isNew()) {
@@ -53,6 +59,7 @@ final class ReplicationLines {
         } else {
             dataDirectories(own);
         }
+        roles.addTo(own, forPool, isNew());
     }
 
     /// Written only when `manage_replication` is turned on, so that a cluster that already has it keeps its behavior.
@@ -88,10 +95,9 @@ final class ReplicationLines {
             forPool.put("backend_data_directory" + id, found.getFirst().data().toString());
             forPool.put("backend_application_name" + id, "backend" + id);
         }
-        for (String key : List.of("sr_check_user", "health_check_user")) {
-            if (conf.text(key).filter(user -> !user.equals("nobody")).isEmpty()) {
-                forPool.put(key, conf.text("replication_user").orElse(RolePasswords.OWN_USER));
-            }
+        String primary = request.replication().primary().orElseThrow();
+        if (request.root().equals(Path.of("/")) && host.networkOf(primary).isEmpty()) {
+            roles.join(primary, found.getFirst().port());
         }
         if (conf.text("connect_timeout").isEmpty()) {
             forPool.put("connect_timeout", "3000");

@@ -1,35 +1,49 @@
 package org.pgwatchdog.daemon.setup;
 
+import static org.pgwatchdog.daemon.replication.DerivedLogins.PRIVILEGED_ROLE;
+
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.replication.DerivedLogins;
 import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.replication.Prerequisites;
 import org.pgwatchdog.replication.ReplicationPlan;
 import org.pgwatchdog.session.Credential;
 
-/// The passwords of the PostgreSQL roles that `manage_replication` needs, and the files that store them.
+/// The passwords of the PostgreSQL roles that [RoleLines] has chosen: in `pool_passwd`, and on the primary.
 final class RolePasswords {
-    /// The default of `replication_user`. `setup` chooses a password only for this role.
-    static final String OWN_USER = "pgwatchdog";
-
     private final WatchdogSettings settings;
     private final ReplicationPlan plan;
+    private final RoleLines roles;
     private final List<String> report = new ArrayList<>();
     private final List<FileChange> files = new ArrayList<>();
     private final List<SetupPlan.Action> actions = new ArrayList<>();
+
+    /// The entries that `pool_passwd` lacks, by user.
+    private final Map<String, String> entries = new LinkedHashMap<>();
+
+    private boolean updatesRoles;
     private boolean lacking;
+    private boolean needsSecondRun;
     private String password = "";
 
-    RolePasswords(WatchdogSettings settings, ReplicationPlan plan) {
+    RolePasswords(WatchdogSettings settings, ReplicationPlan plan, RoleLines roles) {
         this.settings = settings;
         this.plan = plan;
+        this.roles = roles;
     }
 
     List<String> report() {
@@ -44,39 +58,146 @@ final class RolePasswords {
         return actions;
     }
 
-    /// Whether a password is missing that `--edit-pgpool` would write.
+    /// Whether an entry is missing that `--edit-pgpool` would write.
     boolean isLacking() {
         return lacking;
     }
 
-    /// Creates the missing roles and grants the missing privileges.
-    void grant(Prerequisites needs, List<Prerequisites.Lack> lacks) throws IOException {
-        needs.grant(lacks, password);
+    /// Whether `--update-roles` can block the privileged role only after a restart.
+    boolean needsSecondRun() {
+        return needsSecondRun;
     }
 
-    /// Every host derives the same password from the cluster's key, so it need not be copied between hosts.
-    void plan(SetupRequest setup, Path poolFile) throws IOException {
-        Credential known = plan.password().resolve(plan.user());
-        if (known instanceof Credential.Clear(String clear)) {
-            password = clear;
+    /// All that a server lacks, including the role for checks.
+    ///
+    /// @param everybody see [Prerequisites#lacks]
+    List<Prerequisites.Lack> lacks(Prerequisites needs, boolean everybody)
+            throws IOException, SetupRefusal {
+        List<Prerequisites.Lack> lacks = new ArrayList<>(needs.lacks(everybody));
+        Optional<DerivedLogins> check = checkLogins();
+        if (check.isPresent()) {
+            List<Prerequisites.Lack> missing = needs.ofCheckRole(check.get().checkRole());
+            if (updatesRoles && !missing.isEmpty() && needs.isStandby()) {
+                throw new SetupRefusal(
+                        "the role "
+                                + check.get().checkRole()
+                                + " does not exist yet: run this command on the primary's host first");
+            }
+            lacks.addAll(missing);
         }
-        Optional<Path> file = settings.bridge().passwordFile().map(setup::onDisk);
-        if (!(known instanceof Credential.None)
-                || !plan.user().equals(OWN_USER)
-                || file.isEmpty()) {
+        if (replacesPassword() && needs.hasRole() && !needs.isStandby()) {
+            lacks.add(
+                    new Prerequisites.Lack(
+                            Prerequisites.Place.ROLE,
+                            "ALTER ROLE " + PRIVILEGED_ROLE + " LOGIN;",
+                            "with the password that belongs to the new key"));
+        }
+        return lacks;
+    }
+
+    /// Creates the missing roles and grants the missing privileges.
+    void grant(Prerequisites needs, List<Prerequisites.Lack> lacks) throws IOException {
+        Map<String, String> passwords = new HashMap<>();
+        if (!password.isEmpty() && (replacesPassword() || !needs.hasRole())) {
+            passwords.put(plan.user(), password);
+        }
+        Optional<DerivedLogins> check = checkLogins();
+        if (check.isPresent() && !needs.ofCheckRole(check.get().checkRole()).isEmpty()) {
+            passwords.put(check.get().checkRole(), check.get().checkPassword());
+        }
+        needs.grant(lacks, passwords);
+    }
+
+    private boolean replacesPassword() {
+        return roles.followsNewKey()
+                && roles.filePassword().equals(roles.logins().map(DerivedLogins::password));
+    }
+
+    /// Empty unless the checks use the role of the current key.
+    private Optional<DerivedLogins> checkLogins() {
+        return roles.logins()
+                .filter(logins ->
+                        DerivedLogins.checkUsers(settings.bridge()).contains(logins.checkRole()));
+    }
+
+    void plan(SetupRequest setup, Path poolFile) throws IOException {
+        updatesRoles = setup.replication().updatesRoles();
+        password = roles.password(plan);
+        Optional<Path> file = roles.poolPasswd();
+        if (file.isEmpty()) {
             return;
         }
-        password = settings.auth().authentication().digest("password of " + OWN_USER);
-        report.add("for pgpool's own " + file.get() + ":");
-        report.add("  " + OWN_USER + ":TEXT...   # a password that each host makes of wd_authkey");
-        if (setup.editsPool()) {
-            files.add(
-                    PostgresChanges.appended(
-                            file.get(), List.of(OWN_USER + ":TEXT" + password), poolFile));
-            actions.add(() -> closeToOthers(file.get(), poolFile));
-        } else {
-            lacking = true;
+        Optional<DerivedLogins> check = checkLogins();
+        if (check.isPresent()
+                && roles.entryOf(check.get().checkRole()) instanceof Credential.None) {
+            entries.put(check.get().checkRole(), "TEXT" + check.get().checkPassword());
         }
+        if (plan.user().equals(PRIVILEGED_ROLE)) {
+            planPrivilegedEntry();
+        }
+        if (entries.isEmpty()) {
+            return;
+        }
+        report.add("for pgpool's own " + file.get() + ":");
+        entries.forEach((user, entry) ->
+                report.add(
+                        "  "
+                                + user
+                                + ":"
+                                + (entry.equals(DerivedLogins.BLOCKED)
+                                        ? entry + "   # blocks this role in Pgpool-II"
+                                        : "TEXT...   # a password that each host derives from wd_authkey")));
+        lacking = !setup.editsPool();
+        if (setup.editsPool()) {
+            files.add(withEntries(file.get(), poolFile));
+            actions.add(() -> closeToOthers(file.get(), poolFile));
+        }
+    }
+
+    private void planPrivilegedEntry() throws IOException {
+        boolean hasOwnPassword = !plan.password().configured().isEmpty();
+        if (!hasOwnPassword) {
+            if (roles.entryOf(PRIVILEGED_ROLE) instanceof Credential.None) {
+                password = roles.logins().orElseThrow().password();
+                entries.put(PRIVILEGED_ROLE, "TEXT" + password);
+            }
+            return;
+        }
+        if (!(updatesRoles || roles.filePassword().isPresent())
+                || roles.hasOtherUse()
+                || DerivedLogins.checkUsers(settings.bridge()).contains(PRIVILEGED_ROLE)) {
+            return;
+        }
+        Credential entry = roles.entryOf(PRIVILEGED_ROLE);
+        if (entry instanceof Credential.None) {
+            entries.put(PRIVILEGED_ROLE, DerivedLogins.BLOCKED);
+        } else if (updatesRoles && !DerivedLogins.isBlocked(entry)) {
+            needsSecondRun = roles.neededPoolEntry();
+            if (!needsSecondRun) {
+                entries.put(PRIVILEGED_ROLE, DerivedLogins.BLOCKED);
+            }
+        }
+    }
+
+    /// The file with each entry in the place of the user's lines, or else at its end.
+    private FileChange withEntries(Path file, Path like) throws IOException {
+        String text = FileChange.read(file);
+        for (Map.Entry<String, String> entry : entries.entrySet()) {
+            String line = entry.getKey() + ":" + entry.getValue();
+            Matcher present = Pattern.compile("(?m)^" + entry.getKey() + ":.*$").matcher(text);
+            text =
+                    present.find()
+                            ? present.replaceAll(line)
+                            : text
+                                    + (text.isEmpty() || text.endsWith("\n") ? "" : "\n")
+                                    + line
+                                    + "\n";
+        }
+        return new FileChange(
+                file,
+                text.getBytes(StandardCharsets.ISO_8859_1),
+                new FileChange.Access.Like(like),
+                true);
     }
 
     private static String closeToOthers(Path file, Path poolFile) throws IOException {

@@ -26,6 +26,8 @@ public final class Setup {
     private final Path directory;
     private final Configuration conf;
     private final Optional<Pool> pool;
+    private final SetupKey key;
+    private final RoleLines roles;
     private final List<String> report = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private final List<FileChange> files = new ArrayList<>();
@@ -38,6 +40,8 @@ public final class Setup {
         Path poolFile = PoolFile.find(request, host);
         this.pool = PoolFile.runningWith(poolFile, request, host);
         this.conf = Configuration.read(poolFile, directory.resolve("pgwatchdog.conf"));
+        this.key = new SetupKey(conf, request);
+        this.roles = new RoleLines(conf, request, key);
     }
 
     /// Examines the host and creates the plan.
@@ -70,8 +74,9 @@ public final class Setup {
         conf.converted().ifPresent(this::convert);
         lines.commands();
         new WitnessLines(conf, request, notes).addTo(own);
-        ReplicationLines replication = new ReplicationLines(conf, host, request);
+        ReplicationLines replication = new ReplicationLines(conf, host, request, roles);
         replication.addTo(own, nodes);
+        roles.passwordFile(secret()).ifPresent(files::add);
         PrimaryFencing fencing = new PrimaryFencing(conf, host, request, notes);
         fencing.addTo(own, nodes.size());
         boolean isLoginOurs =
@@ -98,6 +103,7 @@ public final class Setup {
         SettingsResult.Loaded result =
                 new Trial(conf, files, request).check(node.id(), replication.forPool());
         if (request.root().equals(Path.of("/"))) {
+            key.refuseToSplit(result.settings());
             refuseWhatTheServiceRefuses(result.settings());
         }
         fence(fencing.files(result.settings()));
@@ -110,7 +116,8 @@ public final class Setup {
 
     private SetupPlan finish(SettingsResult.Loaded result, String verdict)
             throws SetupRefusal, IOException {
-        PostgresChanges postgres = new PostgresChanges(result.settings(), request, conf.poolFile());
+        PostgresChanges postgres =
+                new PostgresChanges(result.settings(), request, conf.poolFile(), roles);
         report.addAll(postgres.report());
         files.addAll(postgres.files());
         if (!result.settings().replication().managed()
@@ -121,6 +128,7 @@ public final class Setup {
         }
         notes.forEach(note -> report.add("note: " + note));
         result.warnings().forEach(warning -> report.add("warning: " + warning));
+        key.warning().ifPresent(warning -> report.add("warning: " + warning));
         report.add(verdict);
         List<FileChange> due = new ArrayList<>();
         for (FileChange change : files) {
@@ -128,7 +136,9 @@ public final class Setup {
                 due.add(change);
             }
         }
-        return new SetupPlan(report, due, postgres.actions(), next(postgres));
+        List<SetupPlan.Action> actions = new ArrayList<>(postgres.actions());
+        actions.add(key::announcement);
+        return new SetupPlan(report, due, actions, next(postgres, result.settings()));
     }
 
     private void fence(List<FileChange> units) throws IOException {
@@ -194,22 +204,9 @@ public final class Setup {
         files.add(new FileChange(conf.readFile(), bytes, new Access.Like(conf.poolFile()), false));
     }
 
-    /// Writes the key of `--authkey` into its own file, so that the rest of the configuration contains no secret.
-    private void key(OwnFile own) throws SetupRefusal {
-        Path file = directory.resolve("authkey");
-        if (request.key().filter(String::isBlank).isPresent()) {
-            throw new SetupRefusal("the key of --authkey is empty");
-        }
-        if (request.key().isPresent()) {
-            files.add(FileChange.of(file, request.key().get() + "\n", secret()));
-        }
-        if (request.key().isPresent() || Files.exists(file)) {
-            own.put(
-                    "wd_authkey",
-                    "file:" + request.inHost(file),
-                    "the key of --authkey, the same on all nodes",
-                    request.key().isPresent());
-        } else if (conf.text("wd_authkey").isEmpty()) {
+    private void key(OwnFile own) {
+        key.addTo(own, secret()).ifPresent(files::add);
+        if (key.value().isEmpty()) {
             notes.add(
                     "there is no wd_authkey: whoever reaches the watchdog's port can take part. A cluster gets"
                             + " one while all its nodes, natives too, are stopped: --authkey KEY, the same on all");
@@ -286,7 +283,7 @@ public final class Setup {
     }
 
     /// The next command. pgpool comes first, because its own watchdog must release the port.
-    private String next(PostgresChanges postgres) {
+    private String next(PostgresChanges postgres, WatchdogSettings settings) {
         if (postgres.isLacking()) {
             return "the same with --edit-pgpool --edit-postgresql   # or make the changes above by hand";
         }
@@ -302,6 +299,19 @@ public final class Setup {
                 pool.flatMap(Pool::service)
                         .or(() -> host.services().stream().findFirst())
                         .orElse("pgpool");
+        if (request.replication().updatesRoles() && postgres.restarts().isEmpty()) {
+            // After a reload, pgpool's checks may miss a new entry of pool_passwd once. That is
+            // harmless only if they cannot cause a failover.
+            String pgpool =
+                    settings.bridge().mode() == BridgeSettings.Mode.MANAGED
+                            ? "systemctl reload " + service
+                            : "systemctl restart " + service;
+            return pgpool
+                    + " && systemctl restart pgwatchdog"
+                    + (postgres.needsSecondRun()
+                            ? " && pgwatchdog setup --update-roles && systemctl reload " + service
+                            : "");
+        }
         return "systemctl enable pgwatchdog && systemctl restart "
                 + String.join(
                         " ",

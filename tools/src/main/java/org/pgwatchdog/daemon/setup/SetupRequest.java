@@ -12,6 +12,7 @@ import java.util.OptionalInt;
 /// @param nodes the hosts of all nodes in order; empty if pgpool.conf names them
 /// @param vip the virtual IP; empty if pgpool.conf names it, or there is none
 /// @param key the cluster's key; empty if pgpool.conf has it, or there is none
+/// @param generatesKey whether to generate a key if this host has none, and to print the key
 /// @param nodeId this node's number; if empty, it is determined
 /// @param editsPool whether to change pgpool's own files too
 /// @param replication what concerns `manage_replication`
@@ -22,6 +23,7 @@ public record SetupRequest(
         List<String> nodes,
         Optional<String> vip,
         Optional<String> key,
+        boolean generatesKey,
         OptionalInt nodeId,
         boolean editsPool,
         ReplicationRequest replication,

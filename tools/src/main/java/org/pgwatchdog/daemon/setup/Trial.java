@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import org.pgwatchdog.bridge.conf.ReplicationSettings;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 
@@ -74,7 +75,11 @@ final class Trial {
     /// Copies pgwatchdog's files with their planned content, and adapts the paths in them to the copies.
     private void copy(Path directory) throws IOException {
         Map<Path, byte[]> contents = new TreeMap<>();
-        for (Path name : List.of(conf.ownFile(), conf.ownDirectory().resolve("authkey"))) {
+        for (Path name :
+                List.of(
+                        conf.ownFile(),
+                        conf.ownDirectory().resolve(SetupKey.FILE),
+                        conf.ownDirectory().resolve(ReplicationSettings.PASSWORD_FILE))) {
             if (Files.exists(name)) {
                 contents.put(name, Files.readAllBytes(name));
             }
@@ -89,12 +94,13 @@ final class Trial {
             Path copy = directory.resolve(one.getKey().getFileName());
             copies.add(copy);
             String text = new String(one.getValue(), StandardCharsets.ISO_8859_1);
-            Files.write(
-                    FileChange.createPrivate(copy),
-                    text.replace(
-                                    "file:" + request.inHost(conf.ownDirectory()) + "/",
-                                    "file:" + directory + "/")
-                            .getBytes(StandardCharsets.ISO_8859_1));
+            for (Path copied : contents.keySet()) {
+                text =
+                        text.replace(
+                                "file:" + request.inHost(copied),
+                                "file:" + directory.resolve(copied.getFileName()));
+            }
+            Files.write(FileChange.createPrivate(copy), text.getBytes(StandardCharsets.ISO_8859_1));
         }
     }
 }

@@ -506,7 +506,7 @@ class SetupCommandTest {
         assertThat(execute("--edit-pgpool", "--manage-replication")).as("%s", err).isZero();
 
         assertThat(passwords).doesNotExist();
-        assertThat(Path.of(root + passwords.toString())).content().startsWith("pgwatchdog:TEXT");
+        assertThat(Path.of(root + passwords.toString())).content().startsWith("pgwatchdog:md5");
     }
 
     /// Whatever the modes were meanwhile, the packages name the file from before pgwatchdog.

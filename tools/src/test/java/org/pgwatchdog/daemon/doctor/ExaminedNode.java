@@ -68,7 +68,7 @@ public final class ExaminedNode implements AutoCloseable {
         put("pgpool_port1", "9999");
         put("enable_consensus_with_half_votes", "on");
         put("wd_lifecheck_method", "external");
-        put("wd_authkey", "a key");
+        put("wd_authkey", "a key that is long enough");
         put("wd_ipc_socket_dir", directory.toString());
         put("http_listen", "");
         put("local_pgpool", "off");

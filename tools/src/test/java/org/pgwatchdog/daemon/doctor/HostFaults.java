@@ -61,6 +61,22 @@ final class HostFaults {
                             "wd_authkey is empty",
                             "file:PATH"),
                     new Spoilt(
+                            "weak key",
+                            node -> node.put("wd_authkey", "k"),
+                            "authkey",
+                            Result.WARN,
+                            0,
+                            "wd_authkey is weak",
+                            "pgwatchdog change-key"),
+                    new Spoilt(
+                            "unfinished change of the key",
+                            node -> node.put("wd_authkey_accepted", "the other key"),
+                            "authkey",
+                            Result.WARN,
+                            0,
+                            "this node accepts two keys",
+                            "pgwatchdog change-key"),
+                    new Spoilt(
                             "command missing",
                             node -> node.put("wd_escalation_command", "/no/such/script up"),
                             "commands",

@@ -131,6 +131,11 @@ public final class HostChecks {
                 Check.when(
                         settings.replication().managed(),
                         "manage_replication is off",
+                        "roles",
+                        _ -> new RolesCheck(settings).look()),
+                Check.when(
+                        settings.replication().managed(),
+                        "manage_replication is off",
                         "failover",
                         _ -> FailoverCheck.findings(daemon.status(), settings.failoverLimits())));
     }

@@ -19,6 +19,7 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.history.StateDirectoryWatch;
+import org.pgwatchdog.daemon.key.Keys;
 import org.pgwatchdog.daemon.wiring.OwnAddress;
 
 /// `configuration`, `node-id`, `authkey`, `directories`: the basic configuration of this node.
@@ -64,9 +65,25 @@ record NodeChecks(NodeSubject subject) {
                             "stop all nodes, and set the same wd_authkey on each, best as file:PATH")
                     .alone();
         }
+        WatchdogSettings.Auth auth = subject.settings().auth();
+        List<CheckFinding> findings = new ArrayList<>();
+        Keys.weakness(auth.key().reveal())
+                .map(why ->
+                        warn(
+                                "wd_authkey is weak, because "
+                                        + why
+                                        + ": it can be guessed from one captured packet",
+                                "pgwatchdog change-key"))
+                .ifPresent(findings::add);
+        if (!auth.accepted().isEmpty()) {
+            findings.add(
+                    warn(
+                            "a change of the key is not complete: this node accepts two keys",
+                            "pgwatchdog change-key; if you are changing the key by hand, complete the remaining steps"));
+        }
         // If the key is in its own file, reading the configuration has already reported that
         // problem.
-        return PgpoolConf.read(subject.files())
+        PgpoolConf.read(subject.files())
                 .find(KEY)
                 .filter(entry -> !entry.value().startsWith(FILE_PREFIX))
                 .map(ConfEntry::source)
@@ -75,8 +92,8 @@ record NodeChecks(NodeSubject subject) {
                         warn(
                                 "wd_authkey stands in " + source + ", which every user may read",
                                 "chmod 640 " + source.file() + ", or wd_authkey = 'file:PATH'"))
-                .orElseGet(() -> ok("is set"))
-                .alone();
+                .ifPresent(findings::add);
+        return okIfNone(findings, "is set");
     }
 
     List<CheckFinding> directories() {

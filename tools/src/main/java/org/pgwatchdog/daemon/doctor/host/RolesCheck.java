@@ -1,0 +1,111 @@
+package org.pgwatchdog.daemon.doctor.host;
+
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.daemon.doctor.check.CheckFinding;
+import org.pgwatchdog.daemon.replication.DerivedLogins;
+import org.pgwatchdog.daemon.replication.ReplicationWiring;
+import org.pgwatchdog.daemon.wiring.UserFiles;
+import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.Prerequisites;
+import org.pgwatchdog.replication.ReplicationPlan;
+import org.pgwatchdog.session.Credential;
+
+/// `roles`: clients of Pgpool-II cannot log in as `replication_user`, and no role for checks is left from an earlier key.
+record RolesCheck(WatchdogSettings settings) {
+    private static final String UPDATE =
+            "pgwatchdog setup --update-roles on each host, beginning with the primary's";
+
+    /// How long the local PostgreSQL may take to list its roles. After that they are not reported, because this check only warns.
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    List<CheckFinding> look() {
+        String user = settings.replication().user();
+        List<CheckFinding> findings = new ArrayList<>();
+        String remedy =
+                user.equals(DerivedLogins.PRIVILEGED_ROLE)
+                        ? UPDATE
+                        : "give the checks another role, set replication_password, and write "
+                                + user
+                                + ":"
+                                + DerivedLogins.BLOCKED
+                                + " into pool_passwd";
+        exposure(user)
+                .map(how ->
+                        warn(
+                                "the role "
+                                        + user
+                                        + " can read all files of the database, and "
+                                        + how,
+                                remedy))
+                .ifPresent(findings::add);
+        String current =
+                new DerivedLogins(settings.auth().key().reveal(), settings.auth().method())
+                        .checkRole();
+        List<String> used = DerivedLogins.checkUsers(settings.bridge());
+        used.stream()
+                .filter(role -> DerivedLogins.isCheckRole(role) && !role.equals(current))
+                .map(role ->
+                        warn(
+                                "the checks log in as "
+                                        + role
+                                        + ", whose password comes from an earlier key",
+                                UPDATE))
+                .forEach(findings::add);
+        Task.start("doctor-roles", this::checkRoles).await(PATIENCE).orElse(List.of()).stream()
+                .filter(role -> !used.contains(role) && !role.equals(current))
+                .map(role ->
+                        warn(
+                                "the role "
+                                        + role
+                                        + " has a password that comes from an earlier key",
+                                "when no host uses it any more, on the primary: DROP ROLE " + role))
+                .forEach(findings::add);
+        return okIfNone(findings, "clients of Pgpool-II cannot log in as " + user);
+    }
+
+    /// How clients of Pgpool-II can log in as this user; empty if they cannot.
+    private Optional<String> exposure(String user) {
+        Credential entry;
+        try {
+            entry =
+                    DerivedLogins.entryOf(
+                            user, settings.bridge().passwordFile(), UserFiles.keyFile());
+        } catch (IOException unreadable) {
+            return Optional.of("may be reachable through Pgpool-II: " + unreadable.getMessage());
+        }
+        if (DerivedLogins.isBlocked(entry)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                entry instanceof Credential.None
+                        ? "is not blocked in pool_passwd: Pgpool-II can pass a client's password on to PostgreSQL"
+                        : "is reachable through Pgpool-II, because its password is in pool_passwd");
+    }
+
+    /// The roles for checks that the PostgreSQL of this host has. The check `replication` reports a server that does not answer.
+    private List<String> checkRoles() {
+        ReplicationPlan plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
+        List<String> roles = new ArrayList<>();
+        for (Map.Entry<Integer, LocalServer> server :
+                ReplicationWiring.serversOf(settings).entrySet()) {
+            try {
+                roles.addAll(
+                        new Prerequisites(plan, server.getKey(), server.getValue())
+                                .rolesBeginningWith(DerivedLogins.CHECK_PREFIX));
+            } catch (IOException _) {
+                return List.of();
+            }
+        }
+        return roles.stream().filter(DerivedLogins::isCheckRole).distinct().toList();
+    }
+}
