@@ -91,9 +91,8 @@ public record KeyChange(
 
     private static String newKey(Optional<String> wanted, List<KeyState> states)
             throws IOException {
-        if (states.stream().map(KeyState::password).distinct().count() > 1) {
-            throw new IOException(
-                    "the nodes differ in manage_replication, replication_user or replication_password");
+        if (any(states, KeyState.Password.DERIVED) && any(states, KeyState.Password.CHOSEN)) {
+            throw new IOException("the nodes differ in replication_user or replication_password");
         }
         List<String> pending =
                 states.stream()
@@ -138,11 +137,10 @@ public record KeyChange(
         }
         lines.add("All " + states.size() + " nodes use the new key and refuse the old one.");
         String password = "The password of the role " + settings.replication().user();
-        switch (states.getFirst().password()) {
-            case DERIVED -> lines.add(password + " was changed.");
-            case CHOSEN ->
-                    lines.add(password + " was not changed, because setup did not choose it.");
-            case UNUSED -> {}
+        if (any(states, KeyState.Password.DERIVED)) {
+            lines.add(password + " was changed.");
+        } else if (any(states, KeyState.Password.CHOSEN)) {
+            lines.add(password + " was not changed, because setup did not choose it.");
         }
         if (states.stream().anyMatch(KeyState::usesCheckRole)) {
             lines.add(
@@ -150,6 +148,10 @@ public record KeyChange(
                             + " To replace that role too, run pgwatchdog setup --update-roles on each host.");
         }
         return String.join("\n", lines);
+    }
+
+    private static boolean any(List<KeyState> states, KeyState.Password kind) {
+        return states.stream().anyMatch(state -> state.password() == kind);
     }
 
     private static String nameOf(NodeSnapshot node) {

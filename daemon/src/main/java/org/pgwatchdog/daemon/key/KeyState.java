@@ -12,7 +12,7 @@ import org.pgwatchdog.daemon.json.JsonOut;
 record KeyState(String pendingKey, Password password, boolean usesCheckRole) {
     /// The names are part of the protocol.
     enum Password {
-        /// `manage_replication` is off.
+        /// `manage_replication` is off, or the node has no password.
         UNUSED,
         DERIVED,
         CHOSEN

@@ -160,7 +160,7 @@ public final class LocalKey implements AutoCloseable {
     }
 
     private static void confirm(RolePassword password, String key) throws IOException {
-        password.follow(List.of(key));
+        password.adopt(key);
         if (!Waits.until(REPLAY, PAUSE, () -> password.unconfirmed(key).isEmpty())) {
             Optional<String> missing = password.unconfirmed(key);
             if (missing.isPresent()) {
@@ -172,7 +172,7 @@ public final class LocalKey implements AutoCloseable {
     private static KeyState stateOf(KeyFile keys, Optional<RolePassword> password)
             throws IOException {
         String pending = keys.pendingKey().orElse("");
-        if (password.isEmpty()) {
+        if (password.isEmpty() || !password.get().exists()) {
             return new KeyState(pending, KeyState.Password.UNUSED, false);
         }
         return new KeyState(

@@ -53,6 +53,11 @@ public final class RolePassword {
                 && DerivedLogins.isDerived(plan.password().resolve(plan.user()));
     }
 
+    /// Whether this node has a password at all. A node without a backend does not need one.
+    public boolean exists() throws IOException {
+        return !(plan.password().resolve(plan.user()) instanceof Credential.None);
+    }
+
     /// Checks that this node can take part in a change.
     ///
     /// @throws IOException with the obstacle and its remedy
@@ -123,9 +128,19 @@ public final class RolePassword {
         }
     }
 
-    /// Whether the primary refuses the stored password.
+    /// Stores the password of this key after [#setOnPrimary]. A host without a backend does so without a login, because
+    /// pg_hba.conf need not admit it.
+    public void adopt(String key) throws IOException {
+        if (!servers.isEmpty()) {
+            follow(List.of(key));
+        } else if (isDerived()) {
+            store(loginsOf(key).password());
+        }
+    }
+
+    /// Whether this host has a backend, and the primary refuses the stored password.
     public boolean isOutdated() throws IOException {
-        int backend = cluster.view().primary();
+        int backend = servers.isEmpty() ? -1 : cluster.view().primary();
         for (ReplicationPlan.Member member : plan.members()) {
             if (member.backend() == backend && isDerived()) {
                 return !accepts(member, plan.user(), plan.password());
@@ -148,7 +163,7 @@ public final class RolePassword {
     ///
     /// @return empty if nothing is missing
     public Optional<String> unconfirmed(String key) throws IOException {
-        if (!isDerived() && !usesCheckRole()) {
+        if (servers.isEmpty() || !(isDerived() || usesCheckRole())) {
             return Optional.empty();
         }
         ClusterView view = cluster.view();
