@@ -160,12 +160,21 @@ public final class LocalKey implements AutoCloseable {
     }
 
     private static void confirm(RolePassword password, String key) throws IOException {
-        password.adopt(key);
-        if (!Waits.until(REPLAY, PAUSE, () -> password.unconfirmed(key).isEmpty())) {
-            Optional<String> missing = password.unconfirmed(key);
+        if (!Waits.until(REPLAY, PAUSE, () -> unconfirmed(password, key).isEmpty())) {
+            Optional<String> missing = unconfirmed(password, key);
             if (missing.isPresent()) {
                 throw new IOException(missing.get());
             }
+        }
+    }
+
+    /// A server that does not answer in time is asked again, like one that has not replayed the change.
+    private static Optional<String> unconfirmed(RolePassword password, String key) {
+        try {
+            password.adopt(key);
+            return password.unconfirmed(key);
+        } catch (IOException failed) {
+            return Optional.of(String.valueOf(failed.getMessage()));
         }
     }
 

@@ -17,6 +17,7 @@ import org.pgwatchdog.daemon.wiring.UserFiles;
 import org.pgwatchdog.replication.ReplicationPlan;
 import org.pgwatchdog.replication.RoleLookup;
 import org.pgwatchdog.session.Credential;
+import org.pgwatchdog.session.FailureKind;
 import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.SessionException;
 import org.pgwatchdog.wire.auth.AuthMethod;
@@ -30,11 +31,15 @@ final class RoleLines {
     private static final String PASSWORD = "replication_password";
     private static final List<String> CHECK_USERS = List.of("sr_check_user", "health_check_user");
 
+    /// A login has a short time limit, which a busy host can miss. After this many, the cluster is assumed to be new.
+    private static final int LOGIN_ATTEMPTS = 4;
+
     private final Configuration conf;
     private final SetupRequest request;
     private final SetupKey key;
     private final Path file;
     private Optional<String> filePassword = Optional.empty();
+    private Optional<String> doubt = Optional.empty();
     private boolean sharesRole;
 
     RoleLines(Configuration conf, SetupRequest request, SetupKey key) {
@@ -82,20 +87,37 @@ final class RoleLines {
     /// host must use the privileged role for them, as the other hosts do.
     void join(String host, int port) {
         Optional<DerivedLogins> logins = logins();
-        try {
-            sharesRole =
-                    logins.isPresent()
-                            && !request.replication().updatesRoles()
-                            && !RoleLookup.at(
-                                            host,
-                                            port,
-                                            PRIVILEGED_ROLE,
-                                            DerivedLogins.clear(logins.get().password()),
-                                            logins.get().checkRole())
-                                    .exists();
-        } catch (SessionException _) {
-            sharesRole = false; // The cluster is new, and that host has not been set up yet.
+        if (logins.isEmpty() || request.replication().updatesRoles()) {
+            return;
         }
+        PoolPassword password = DerivedLogins.clear(logins.get().password());
+        String checkRole = logins.get().checkRole();
+        for (int attempt = 0; attempt < LOGIN_ATTEMPTS; attempt++) {
+            try {
+                sharesRole =
+                        !RoleLookup.at(host, port, PRIVILEGED_ROLE, password, checkRole).exists();
+                return;
+            } catch (SessionException failed) {
+                if (failed.kind() == FailureKind.REFUSES) {
+                    return; // The cluster is new, and that host has not been set up yet.
+                }
+                if (attempt == LOGIN_ATTEMPTS - 1 && failed.kind() == FailureKind.UNSEEN) {
+                    doubt =
+                            Optional.of(
+                                    "note: the roles on "
+                                            + host
+                                            + " could not be checked ("
+                                            + failed.getMessage()
+                                            + "). If the cluster exists already, run pgwatchdog setup --update-roles"
+                                            + " on the primary's host before you start this one");
+                }
+            }
+        }
+    }
+
+    /// A note for the operator if [#join] got no answer.
+    Optional<String> doubt() {
+        return doubt;
     }
 
     /// @param forPool gets the lines for pgpool.conf

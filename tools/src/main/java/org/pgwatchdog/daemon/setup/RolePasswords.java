@@ -123,6 +123,7 @@ final class RolePasswords {
     void plan(SetupRequest setup, Path poolFile) throws IOException {
         updatesRoles = setup.replication().updatesRoles();
         password = roles.password(plan);
+        roles.doubt().ifPresent(report::add);
         Optional<Path> file = roles.poolPasswd();
         if (file.isEmpty()) {
             return;
