@@ -10,8 +10,7 @@ import org.slf4j.LoggerFactory;
 /// Looks at something again and again, with a pause after each look. A look that throws is logged, and the next one
 /// follows as usual. Thread-safe; only [#outlasts] blocks.
 ///
-/// It has a platform thread, because a virtual thread's timer would wake three others each time, and a name look-up
-/// would pin its carrier.
+/// It has one platform thread, so a look that hangs delays only the following looks.
 public final class PeriodicWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicWatch.class);
 

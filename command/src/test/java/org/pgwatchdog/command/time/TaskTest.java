@@ -3,10 +3,16 @@ package org.pgwatchdog.command.time;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -27,11 +33,85 @@ final class TaskTest {
     }
 
     @Test
-    void workThatWouldPinACarrierGetsAPlatformThreadThatKeepsNoProcessAlive() {
-        Thread thread = Task.startOnPlatformThread("lookup", Thread::currentThread).join();
+    void workGetsAPlatformThreadThatKeepsNoProcessAlive() {
+        Thread thread = Task.start("lookup", Thread::currentThread).join();
 
         assertThat(thread.isVirtual()).isFalse();
         assertThat(thread.isDaemon()).isTrue();
+    }
+
+    @Test
+    void lateTasksOfOneNameAreLimitedUntilTheyEnd() {
+        var disk = new CompletableFuture<Boolean>();
+        List<Task<Boolean>> tasks = new ArrayList<>();
+        for (int i = 0; i < 2 * Task.LATE_MAX; i++) {
+            Task<Boolean> task = Task.start("disk", disk::join);
+            assertThat(task.await(Duration.ZERO)).isEmpty();
+            tasks.add(task);
+        }
+
+        assertThat(tasks).filteredOn(task -> !task.isRefused()).hasSize(Task.LATE_MAX);
+        assertThat(tasks.getLast().await(LONG)).isEmpty();
+        assertThatIllegalStateException()
+                .isThrownBy(tasks.getLast()::join)
+                .withMessageContaining("disk still hang");
+        assertThat(Task.start("another disk", () -> true).join()).isTrue();
+
+        disk.complete(true);
+        tasks.forEach(Task::stop);
+        assertThat(Task.start("disk", () -> true).join()).isTrue();
+    }
+
+    @Test
+    void tasksThatAreStillAwaitedAreNotLimited() {
+        var all = new Phaser(2 * Task.LATE_MAX);
+        List<Task<Integer>> tasks =
+                Stream.generate(() -> Task.start("survey", all::arriveAndAwaitAdvance))
+                        .limit(2 * Task.LATE_MAX)
+                        .toList();
+
+        assertThat(tasks).extracting(Task::join).containsOnly(1);
+    }
+
+    @Test
+    void backgroundWorkIsRefusedAtItsLimit() {
+        var disk = new CompletableFuture<Boolean>();
+
+        assertThat(Task.tryRun("reload", 2, disk::join)).isTrue();
+        assertThat(Task.tryRun("reload", 2, disk::join)).isTrue();
+        assertThat(Task.tryRun("reload", 2, disk::join)).isFalse();
+
+        disk.complete(true);
+        assertThat(Waits.until(LONG, SHORT, () -> Task.tryRun("reload", 2, disk::join))).isTrue();
+    }
+
+    @Test
+    void anInterruptDoesNotReachTheNextTaskOfTheSameThread() {
+        for (int i = 0; i < 200; i++) {
+            Task<Boolean> first = Task.start("first", () -> true);
+            boolean _ = first.join();
+            Task<Boolean> second = Task.start("second", () -> Waits.sleep(Duration.ofMillis(1)));
+            first.interrupt();
+            assertThat(second.join()).isTrue();
+        }
+    }
+
+    @Test
+    void anInterruptClosesTheSocketOfAVirtualThread() throws IOException {
+        try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Task<Boolean> task = Task.startOnVirtualThread("request", () -> accepts(server));
+            task.interrupt();
+
+            assertThat(task.join()).isFalse();
+        }
+    }
+
+    private static boolean accepts(ServerSocket server) {
+        try (var _ = server.accept()) {
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     @Test
