@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /// limit, the command, its descendants, its session and every process with its mark (`PGWATCHDOG_COMMAND_ID`) get
 /// SIGTERM and, after [CommandLimits#KILL_GRACE], SIGKILL, repeatedly until none is left.
 ///
-/// Thread-safe; blocks the caller, which is a virtual thread. Interrupting the caller ends the command, too. Processes
+/// Thread-safe; blocks the caller. Interrupting the caller ends the command, too. Processes
 /// of another user (behind `sudo`, unless this process runs as root) cannot be killed; the outcome names them.
 public final class CommandRunner {
     /// Environment variable that marks all processes that a command starts.
@@ -45,6 +47,9 @@ public final class CommandRunner {
     /// PostgreSQL that a command starts would report as if it were the daemon.
     private static final Set<String> OF_THE_DAEMON =
             Set.of("NOTIFY_SOCKET", "WATCHDOG_USEC", "WATCHDOG_PID");
+
+    /// The time that the look at a program's file may take even if the command's own limit is shorter.
+    private static final Duration CHECK_MIN = Duration.ofSeconds(2);
 
     private static final int NOT_EXECUTABLE = 126;
     private static final int NOT_FOUND = 127;
@@ -112,11 +117,18 @@ public final class CommandRunner {
 
     private CommandOutcome execute(CommandLine command, Duration limit, long start) {
         Path program = command.program();
-        if (!Files.isRegularFile(program)) {
-            return new CommandOutcome.NotStarted("there is no file " + program);
+        Optional<Optional<String>> checked =
+                Task.start("check " + program, () -> obstacle(program))
+                        .await(limit.compareTo(CHECK_MIN) > 0 ? limit : CHECK_MIN);
+        if (checked.isEmpty()) {
+            return Thread.currentThread().isInterrupted()
+                    ? new CommandOutcome.Interrupted(
+                            Duration.ofNanos(System.nanoTime() - start), "", List.of())
+                    : new CommandOutcome.NotStarted(
+                            "the file system of " + program + " does not answer");
         }
-        if (!Files.isExecutable(program)) {
-            return new CommandOutcome.NotStarted(program + " is not executable for this user");
+        if (checked.get().isPresent()) {
+            return new CommandOutcome.NotStarted(checked.get().get());
         }
         String mark = UUID.randomUUID().toString();
         try (OutputPipe pipe = OutputPipe.open()) {
@@ -135,6 +147,17 @@ public final class CommandRunner {
             return new CommandOutcome.NotStarted(
                     "cannot make a pipe for " + program + ": " + e.getMessage());
         }
+    }
+
+    /// Why the program cannot be started. This is the only access of this process to its file system, which may hang: the
+    /// program itself is loaded by a shell, under the time limit.
+    private static Optional<String> obstacle(Path program) {
+        if (!Files.isRegularFile(program)) {
+            return Optional.of("there is no file " + program);
+        }
+        return Files.isExecutable(program)
+                ? Optional.empty()
+                : Optional.of(program + " is not executable for this user");
     }
 
     private ProcessBuilder builder(CommandLine command, String mark, File output) {

@@ -2,7 +2,7 @@
 /// when the time is over.
 ///
 /// Does not depend on the purpose of the commands, nor on any other module. All methods block, have a time limit and
-/// are meant to be called from a virtual thread. Failures are values ([CommandOutcome]), not exceptions. The two system
+/// are meant to be called from a worker thread. Failures are values ([CommandOutcome]), not exceptions. The two system
 /// calls go through the foreign function interface: run Java with `--enable-native-access`.
 @NullMarked
 package org.pgwatchdog.command;

@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.RecoveryPhase;
 import org.pgwatchdog.core.model.NodeId;
@@ -45,6 +46,9 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
     /// Maximum number of hook reports in progress, so that operators' requests still get through. Further reports are
     /// refused at once.
     static final int NOTICES_WAITING_MAX = 16;
+
+    /// Requests of one command that may be in progress, including those whose client has left. One more is refused.
+    private static final int COMMANDS_MAX = 32;
 
     private final Services services;
     private final Map<Long, CompletableFuture<ControlAnswer>> waiting = new ConcurrentHashMap<>();
@@ -106,7 +110,7 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
                 services.stop("an operator asked for it");
                 yield CompletableFuture.completedFuture(ControlAnswer.done("stopping"));
             }
-            case ControlRequest.Reload _ -> onVirtualThread(services::reload);
+            case ControlRequest.Reload _ -> inBackground("reload", services::reload);
             case ControlRequest.Switchover(OptionalInt to) ->
                     throughCore(client ->
                             new Event.SwitchoverRequested(
@@ -118,13 +122,15 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
             case ControlRequest.Events _ ->
                     CompletableFuture.completedFuture(ControlAnswer.of(historyJson()));
             case ControlRequest.BackendErrors _ -> services.backendErrors();
-            case ControlRequest.Explain explain -> onVirtualThread(() -> services.explain(explain));
-            case ControlRequest.Doctor doctor -> onVirtualThread(() -> services.examine(doctor));
+            case ControlRequest.Explain explain ->
+                    inBackground("explain", () -> services.explain(explain));
+            case ControlRequest.Doctor doctor ->
+                    inBackground("doctor", () -> services.examine(doctor));
             case ControlRequest.Database(Order order) ->
-                    onVirtualThread(() -> services.database(order));
+                    inBackground("database", () -> services.database(order));
             case ControlRequest.ChangeKey change ->
-                    onVirtualThread(() -> services.changeKey(change));
-            case ControlRequest.Dump _ -> onVirtualThread(services::dump);
+                    inBackground("change-key", () -> services.changeKey(change));
+            case ControlRequest.Dump _ -> inBackground("dump", services::dump);
             case ControlRequest.Notify(HookNotice notice) -> notice(notice);
         };
     }
@@ -155,10 +161,12 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
         return recovery(RecoveryPhase.START, false)
                 .thenCompose(begun ->
                         begun.done()
-                                ? onVirtualThread(() ->
-                                                services.unguardedPools()
-                                                        .map(ControlAnswer::failed)
-                                                        .orElse(begun))
+                                ? inBackground(
+                                                "recovery",
+                                                () ->
+                                                        services.unguardedPools()
+                                                                .map(ControlAnswer::failed)
+                                                                .orElse(begun))
                                         .thenCompose(this::endIfFailed)
                                 : CompletableFuture.completedFuture(begun));
     }
@@ -238,17 +246,25 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
         return all;
     }
 
-    private static CompletionStage<ControlAnswer> onVirtualThread(Supplier<ControlAnswer> work) {
+    private static CompletionStage<ControlAnswer> inBackground(
+            String command, Supplier<ControlAnswer> work) {
         CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
-        Thread.ofVirtual()
-                .name("operator")
-                .start(() -> {
+        Runnable answering =
+                () -> {
                     try {
                         answer.complete(work.get());
                     } catch (RuntimeException fault) {
                         answer.completeExceptionally(fault);
                     }
-                });
+                };
+        if (!Task.tryRun("operator-" + command, COMMANDS_MAX, answering)) {
+            answer.complete(
+                    ControlAnswer.failed(
+                            COMMANDS_MAX
+                                    + " earlier "
+                                    + command
+                                    + " requests have not ended; a file system of this host may hang"));
+        }
         return answer;
     }
 }

@@ -17,7 +17,7 @@ import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.TakeoverLog;
 
 /// Hands each effect to the driver that carries it out, in order, on the core's thread. Drivers never block: they queue
-/// the work or start virtual threads.
+/// the work or start a task.
 final class EffectRouter implements CoreLoop.Route<Event, Effect> {
     private final Drivers drivers;
     private final Driver.Lifecheck lifecheck;

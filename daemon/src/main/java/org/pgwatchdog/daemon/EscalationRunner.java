@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.loop.Driver;
@@ -24,7 +24,7 @@ import org.pgwatchdog.vip.drift.Stand;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Raises and drops the VIP, one thing at a time, each on a virtual thread, and tells the core how it
+/// Raises and drops the VIP, one thing at a time, on a worker thread, and tells the core how it
 /// ended. The guards are armed before the address may be up, and disarmed when it is gone ([#raise], [#drop]).
 ///
 /// The newest order counts. One that has not begun when the next one comes ends as superseded. A
@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
 final class EscalationRunner implements Driver.Vip {
     private static final Logger LOG = LoggerFactory.getLogger(EscalationRunner.class);
 
+    /// Preparations that may be in progress; one more is left out.
+    private static final int PREPARATIONS_MAX = 16;
+
     private volatile Setup setup;
     private final Duration limit;
     private final Consumer<Event> sink;
@@ -46,7 +49,7 @@ final class EscalationRunner implements Driver.Vip {
     private @Nullable Setup replacement;
     private @Nullable Order next;
     private @Nullable Order running;
-    private @Nullable Thread worker;
+    private @Nullable Task<?> worker;
     private boolean closed;
 
     /// Which time of holding the address this is, counted from 1; 0 while it is not held.
@@ -131,12 +134,14 @@ final class EscalationRunner implements Driver.Vip {
     }
 
     private void prepare(Consumer<String> ended) {
-        Thread.ofVirtual()
-                .name("vip-preparation")
-                .start(() -> {
+        Runnable preparing =
+                () -> {
                     List<String> problems = vip().prepare(limit);
                     ended.accept(problems.isEmpty() ? "ready" : String.join("; ", problems));
-                });
+                };
+        if (!Task.tryRun("vip-preparation", PREPARATIONS_MAX, preparing)) {
+            ended.accept(PREPARATIONS_MAX + " earlier preparations have not ended");
+        }
     }
 
     @Override
@@ -169,9 +174,9 @@ final class EscalationRunner implements Driver.Vip {
     @Override
     public void leave(MonotonicTime until, long term) {
         lease.renew(until, term);
-        Thread.ofVirtual()
-                .name("vip-restart")
-                .start(() -> {
+        Task.run(
+                "vip-restart",
+                () -> {
                     Optional<String> obstacle = leave();
                     tell(new Event.VipLeft(obstacle.isEmpty(), obstacle.orElse("left here")));
                 });
@@ -242,7 +247,7 @@ final class EscalationRunner implements Driver.Vip {
                 return Optional.empty();
             }
             next = new Order(kind, 0, answer::complete);
-            worker = Thread.ofVirtual().name("escalation").start(this::work);
+            worker = Task.run("escalation", this::work);
         }
         try {
             return Optional.of(answer.get());
@@ -285,7 +290,7 @@ final class EscalationRunner implements Driver.Vip {
 
     /// Starts the guards for the next raising, beside the caller.
     void standBy() {
-        Thread.ofVirtual().name("vip-stand-by").start(() -> setup.guards().standBy());
+        Task.run("vip-stand-by", () -> setup.guards().standBy());
     }
 
     /// The virtual IP in use.
@@ -307,7 +312,7 @@ final class EscalationRunner implements Driver.Vip {
     ///
     /// @return whether nothing is up any more, as far as can be known
     boolean close(Duration releaseLimit) {
-        Thread last;
+        Task<?> last;
         synchronized (this) {
             closed = true;
             if (next != null && next.kind().isAside()) {
@@ -319,7 +324,7 @@ final class EscalationRunner implements Driver.Vip {
                 last.interrupt();
             }
         }
-        if (Waits.outlasts(last, releaseLimit)) {
+        if (last != null && last.outlasts(releaseLimit)) {
             LOG.warn("an escalation command does not end");
         }
         if (mayBeUp) {
@@ -349,7 +354,7 @@ final class EscalationRunner implements Driver.Vip {
                 hold = 0;
             }
             if (worker == null) {
-                worker = Thread.ofVirtual().name("escalation").start(this::work);
+                worker = Task.run("escalation", this::work);
             } else if (!order.raises() && running != null && running.raises()) {
                 worker.interrupt();
             }

@@ -10,7 +10,7 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.CommandLine;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.CommandRunner;
-import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.slf4j.Logger;
@@ -38,7 +38,7 @@ final class EventCommand implements Consumer<HistoryEntry>, AutoCloseable {
     private final String node;
     private final CommandRunner runner = new CommandRunner();
     private final Deque<HistoryEntry> waiting = new ArrayDeque<>();
-    private @Nullable Thread worker;
+    private @Nullable Task<?> worker;
     private int leftOut;
 
     /// @param codes the selected event codes; empty selects takeovers, warnings and errors
@@ -78,7 +78,7 @@ final class EventCommand implements Consumer<HistoryEntry>, AutoCloseable {
         }
         waiting.addLast(event);
         if (worker == null) {
-            worker = Thread.ofVirtual().name(NAME).start(this::work);
+            worker = Task.run(NAME, this::work);
         }
     }
 
@@ -116,11 +116,11 @@ final class EventCommand implements Consumer<HistoryEntry>, AutoCloseable {
     /// Waits up to [#CLOSING] for the last events.
     @Override
     public void close() {
-        Thread last;
+        Task<?> last;
         synchronized (this) {
             last = worker;
         }
-        if (last != null && Waits.outlasts(last, CLOSING)) {
+        if (last != null && last.outlasts(CLOSING)) {
             last.interrupt();
         }
     }

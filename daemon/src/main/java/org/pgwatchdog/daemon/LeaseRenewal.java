@@ -16,8 +16,7 @@ import org.slf4j.LoggerFactory;
 final class LeaseRenewal {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseRenewal.class);
 
-    /// One thread, which ends when this node leads no more. A leader renews all the time, and a virtual thread for each
-    /// renewal wakes the processor four times as often.
+    /// One thread, which ends when this node leads no more. Renewals therefore never overlap.
     private final ThreadPoolExecutor worker =
             new ThreadPoolExecutor(
                     1,

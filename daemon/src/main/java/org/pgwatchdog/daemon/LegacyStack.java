@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.legacy.LegacyConfig;
@@ -211,9 +212,9 @@ final class LegacyStack implements ProtocolStack {
             tell(new LegacyEvent.VipProbed(ticket, false));
             return;
         }
-        Thread.ofVirtual()
-                .name("vip-probe")
-                .start(() -> {
+        Task.run(
+                "vip-probe",
+                () -> {
                     PingProbe ping =
                             new PingProbe(
                                     new TrustedServerSettings(

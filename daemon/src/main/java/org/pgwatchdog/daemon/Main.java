@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 /// The program's entry point. `run` and `notify` avoid the command line library, because their start-up time delays a
 /// failover. All other commands are those of the [Tools].
 public final class Main {
-    /// How many virtual threads may run at once; by default as many as the host has cores. A virtual thread keeps its
-    /// place while it waits for another one to initialize a class. Where two cores are all there is, some that start at
-    /// the same time can wait for one that gets no place, and the program stands still for ever.
+    /// How many virtual threads, which make the requests to AWS, may run at once; by default as many as the host has
+    /// cores. A virtual thread keeps its carrier while it waits for another one to initialize a class. With only two
+    /// carriers, threads that start at the same time can deadlock.
     private static final String PLACES = "jdk.virtualThreadScheduler.parallelism";
 
     /// Part of the names that Netty gives its connections. Without it, Netty looks through all interfaces of the host for a

@@ -6,10 +6,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
@@ -44,7 +45,8 @@ record NodeReports(
         Watches watches,
         String vipMethod,
         EscalationRunner escalation) {
-    private static final Executor VIRTUAL = task -> Thread.ofVirtual().name("report").start(task);
+    /// Reports that may be in progress; one more fails. More than the control socket and HTTP have connections.
+    private static final int REPORTS_MAX = 128;
 
     /// How long a report waits for the core.
     private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -55,7 +57,13 @@ record NodeReports(
     CompletableFuture<StatusDocument> status() {
         return stack.snapshot()
                 .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-                .thenApplyAsync(this::document, VIRTUAL);
+                .thenApplyAsync(this::document, NodeReports::inBackground);
+    }
+
+    private static void inBackground(Runnable report) {
+        if (!Task.tryRun("report", REPORTS_MAX, report)) {
+            throw new RejectedExecutionException(REPORTS_MAX + " status reports are in progress");
+        }
     }
 
     /// The metrics for Prometheus.

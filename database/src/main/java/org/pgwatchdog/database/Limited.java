@@ -8,17 +8,33 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.Waits;
 
 /// Waits with a limit for what may hang: disks and processes.
 final class Limited {
     private static final Duration PAUSE = Duration.ofMillis(5);
+    private static final String NAME = "data-directory";
 
     private Limited() {}
 
     /// Does something with files in a thread of its own, which stays behind if the disk does not answer.
     static <T> T files(Duration limit, Callable<T> work) throws IOException {
-        Optional<T> result = answer(begin(work), limit);
+        return files(NAME, limit, work);
+    }
+
+    /// The same for work that is repeated while the disk hangs. With its own name it does not use up the limit of other work.
+    static <T> T files(String name, Duration limit, Callable<T> work) throws IOException {
+        FutureTask<T> task = new FutureTask<>(work);
+        Task<Boolean> running =
+                Task.start(
+                        name,
+                        () -> {
+                            task.run();
+                            return true;
+                        });
+        Optional<T> result =
+                running.await(limit).isPresent() ? answer(task, Duration.ZERO) : Optional.empty();
         if (result.isEmpty()) {
             throw new IOException(
                     Thread.currentThread().isInterrupted()
@@ -28,10 +44,10 @@ final class Limited {
         return result.get();
     }
 
-    /// Begins such work.
+    /// Begins such work. The caller must not repeat it while it hangs.
     static <T> Future<T> begin(Callable<T> work) {
         FutureTask<T> task = new FutureTask<>(work);
-        Thread.ofPlatform().daemon().name("data-directory").start(task);
+        Task.run(NAME, task);
         return task;
     }
 

@@ -126,7 +126,9 @@ public final class LocalServer {
     /// How far its WAL goes, by its files. Blocks for a few seconds at most.
     public StoredWal storedWal() throws IOException {
         return Limited.files(
-                QUESTION_MAX, () -> StoredWal.read(data, ControlData.of(data).position()));
+                name + "-wal",
+                QUESTION_MAX,
+                () -> StoredWal.read(data, ControlData.of(data).position()));
     }
 
     /// The values that `max_connections` and similar parameters must at least have for it to replay its WAL.

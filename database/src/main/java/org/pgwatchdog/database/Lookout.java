@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
+import org.pgwatchdog.command.time.Task;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -184,7 +185,7 @@ final class Lookout {
                     server.backend(),
                     server.data().path());
             server.ban(primary);
-            Thread.ofVirtual().name("primary-stop").start(() -> retirement.stop(server, primary));
+            Task.run("primary-stop", () -> retirement.stop(server, primary));
         }
     }
 

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /// the same thread; the other methods are thread-safe.
 ///
 /// Threads: `lifecheck` runs the detectors and calls the listener, `lifecheck-heartbeat` sends and receives datagrams,
-/// and the virtual threads `lifecheck-probe-N` run everything that blocks. Changed settings need a new life check;
+/// and the threads `lifecheck-probe-N` run everything that blocks. Changed settings need a new life check;
 /// close the old one first.
 public final class Lifecheck implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Lifecheck.class);
@@ -43,8 +43,8 @@ public final class Lifecheck implements AutoCloseable {
     private final LifecheckLoop loop;
     private final HeartbeatCounters counters = new HeartbeatCounters();
     private final ExecutorService workers =
-            Executors.newThreadPerTaskExecutor(
-                    Thread.ofVirtual().name("lifecheck-probe-", 0).factory());
+            Executors.newCachedThreadPool(
+                    Thread.ofPlatform().daemon().name("lifecheck-probe-", 0).factory());
     private final ProbeExecutor probeExecutor;
     private final List<Watch> watches = new ArrayList<>();
     private final Optional<HeartbeatWatch> heartbeats;

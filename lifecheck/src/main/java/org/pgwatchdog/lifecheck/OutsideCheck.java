@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// settings need a new check; close the old one first.
 ///
 /// Threads: `outside` evaluates the results and calls the listener; one thread `outside-N` waits for each answer. They
-/// are platform threads, because a name look-up and an ICMP echo would pin the carrier of a virtual thread.
+/// are separate threads, because a name look-up and an ICMP echo cannot be interrupted.
 public final class OutsideCheck implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OutsideCheck.class);
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.lifecheck.probe.ProbeOutcome;
 
-/// Runs blocking probes on virtual threads, at most one per name, each with a time limit. A probe that exceeds it is
+/// Runs blocking probes on threads of their own, at most one per name, each with a time limit. A probe that exceeds it is
 /// interrupted and counts as failed, and its name remains in use until the probe has really ended. Used on the life
 /// check's thread only.
 final class ProbeExecutor implements Watch {
@@ -44,7 +44,8 @@ final class ProbeExecutor implements Watch {
         out.put(name, errand);
         try {
             workers.execute(errand);
-        } catch (RejectedExecutionException _) {
+        } catch (RejectedExecutionException
+                | OutOfMemoryError _) { // Closed, or no thread is available.
             out.remove(name);
             return false;
         }

@@ -1,27 +1,28 @@
 package org.pgwatchdog.session;
 
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /// A time limit for a blocking call whose own time-outs start again with each received byte. If the call has not ended
-/// by then, `cut` runs on a virtual thread and must make it end.
+/// by then, `cut` runs and must make it end. It has its own thread, because closing a TLS socket may block.
 final class Cutoff implements AutoCloseable {
-    private final CountDownLatch done = new CountDownLatch(1);
+    private static final ScheduledExecutorService TIMER = Timers.named("session-timer");
+
+    private final Future<?> alarm;
     private volatile boolean struck;
 
     Cutoff(Duration limit, Runnable cut) {
-        Thread.ofVirtual().name("session-cutoff").start(() -> watch(limit, cut));
+        alarm = TIMER.schedule(() -> strike(cut), limit.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private void watch(Duration limit, Runnable cut) {
+    private void strike(Runnable cut) {
+        struck = true;
         try {
-            if (!done.await(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-                struck = true;
-                cut.run();
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+            Thread.ofPlatform().daemon().name("session-cutoff").start(cut);
+        } catch (OutOfMemoryError _) { // No thread is available.
+            cut.run();
         }
     }
 
@@ -32,6 +33,6 @@ final class Cutoff implements AutoCloseable {
 
     @Override
     public void close() {
-        done.countDown();
+        alarm.cancel(false);
     }
 }

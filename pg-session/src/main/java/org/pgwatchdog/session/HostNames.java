@@ -94,7 +94,7 @@ public final class HostNames {
         CompletableFuture<List<InetAddress>> before = underWay.putIfAbsent(host, fresh);
         CompletableFuture<List<InetAddress>> answer = before == null ? fresh : before;
         if (before == null) {
-            // The look-up cannot be interrupted, and would block a carrier of virtual threads.
+            // The look-up cannot be interrupted.
             Thread.ofPlatform().daemon().name("name-lookup").start(() -> lookUp(host, answer));
         }
         Duration patience =

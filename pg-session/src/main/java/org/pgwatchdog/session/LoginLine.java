@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
@@ -30,6 +31,9 @@ import org.postgresql.Driver;
 ///
 /// Thread-safe: a second caller of [#open] waits for the first and then ends its session.
 public final class LoginLine implements AutoCloseable {
+    /// Shared by all pools, each of which would otherwise keep a thread for this.
+    private static final ScheduledExecutorService HOUSEKEEPER = Timers.named("session-housekeeper");
+
     private final String name;
     private final LoginTarget target;
     private final LoginTarget.Limits limits;
@@ -135,7 +139,7 @@ public final class LoginLine implements AutoCloseable {
     /// later session (HikariCP `PoolBase.checkDefaultIsolation`).
     private void discard(Pool line) {
         pool = null;
-        Thread.ofVirtual().name(name + "-discard").start(line.lender::close);
+        Thread.ofPlatform().daemon().name(name + "-discard").start(line.lender::close);
     }
 
     private Pool newPool() {
@@ -151,7 +155,8 @@ public final class LoginLine implements AutoCloseable {
         config.setInitializationFailTimeout(-1);
         config.setConnectionTimeout(limits.whole().plus(SessionLimits.HAND_OVER).toMillis());
         config.setValidationTimeout(limits.whole().toMillis());
-        config.setThreadFactory(Thread.ofVirtual().name(name + "-", 0).factory());
+        config.setThreadFactory(Thread.ofPlatform().daemon().name(name + "-", 0).factory());
+        config.setScheduledExecutor(HOUSEKEEPER);
         return new Pool(source, new HikariDataSource(config));
     }
 

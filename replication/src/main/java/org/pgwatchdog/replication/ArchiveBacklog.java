@@ -84,7 +84,7 @@ final class ArchiveBacklog implements AutoCloseable {
             boolean _ = last.join(); // Throws what the pass has thrown.
         }
         if (nextPass.spent()) {
-            pass = Task.startOnPlatformThread("archive-backlog", () -> runPass(timeline));
+            pass = Task.start("archive-backlog", () -> runPass(timeline));
         }
     }
 

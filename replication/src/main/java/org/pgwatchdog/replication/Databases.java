@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Forecast;
@@ -21,6 +22,9 @@ import org.pgwatchdog.replication.rules.Upkeep;
 /// Gets an order to any database: directly on this host, else to the node beside it, else by SQL. Keeps the last report of
 /// each. Thread-safe.
 final class Databases implements AutoCloseable {
+    /// How much longer than for another node's reply this node waits for its own database.
+    private static final Duration DISK_GRACE = Duration.ofSeconds(10);
+
     private final ReplicationPlan plan;
     private final FailoverLimits limits;
     private final Cluster cluster;
@@ -114,8 +118,23 @@ final class Databases implements AutoCloseable {
         return reply;
     }
 
-    /// Carries out an order without another node.
+    /// Carries out an order without another node. A disk of this host that hangs fails the order, and does not block the
+    /// failover that waits for it.
     Reply carryOutHere(Order order) {
+        int backend = order.backend();
+        if (!isHere(backend)) {
+            return carryOutOnThisThread(order);
+        }
+        return Task.start(
+                        "order-" + order.kind() + "-" + backend, () -> carryOutOnThisThread(order))
+                .await(order.kind().limit().plus(DISK_GRACE))
+                .orElseGet(() ->
+                        Reply.failed(
+                                backend,
+                                "backend " + backend + " does not answer; its disk may hang"));
+    }
+
+    private Reply carryOutOnThisThread(Order order) {
         Database database = direct.get(order.backend());
         Keeper keeper = keepers.get(order.backend());
         if (database == null || keeper == null) {
@@ -204,8 +223,7 @@ final class Databases implements AutoCloseable {
 
     /// Sends an order without waiting for its reply.
     CompletableFuture<Reply> post(Order order) {
-        return CompletableFuture.supplyAsync(
-                () -> send(order), task -> Thread.ofVirtual().name("order").start(task));
+        return CompletableFuture.supplyAsync(() -> send(order), task -> Task.run("order", task));
     }
 
     CompletableFuture<Reply> postLook(int backend) {

@@ -3,8 +3,10 @@ package org.pgwatchdog.daemon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
@@ -35,11 +37,53 @@ final class DoctorDaemonTest {
         }
     }
 
+    /// Listing a FIFO blocks in the kernel and ignores interrupts, like any access to a hard NFS mount that is down.
+    @Test
+    void aHangingWitnessDirectoryCostsALimitedNumberOfThreads() throws Exception {
+        Path witness = Files.createDirectory(directory.resolve("witness"));
+        Path fifo = witness.resolve("trial-doctor-0");
+        assertThat(new ProcessBuilder("mkfifo", fifo.toString()).start().waitFor()).isZero();
+        Path file =
+                Files.write(
+                        configuration(),
+                        List.of(
+                                "hostname1 = '127.0.0.1'",
+                                "wd_port1 = " + FreePorts.next(),
+                                "pgpool_port1 = " + FreePorts.next(),
+                                "heartbeat_hostname1 = '127.0.0.1'",
+                                "heartbeat_port1 = " + FreePorts.next(),
+                                "witness_store = '" + witness + "'"),
+                        StandardOpenOption.APPEND);
+        var doctor =
+                new ControlRequest.Doctor(
+                        Examination.absolute(List.of(file)), false, Duration.ofMillis(50));
+        try (StartedDaemons daemons = new StartedDaemons()) {
+            daemons.start(file, OptionalInt.of(0), directory);
+            String findings = "";
+            for (int run = 0; run < 40; run++) {
+                findings = String.valueOf(ask(doctor).data());
+            }
+
+            assertThat(findings).contains("still hangs in earlier runs");
+            assertThat(Thread.getAllStackTraces().keySet())
+                    .filteredOn(thread -> thread.getName().equals("doctor-witness-store"))
+                    .hasSizeBetween(1, 32);
+            assertThat(ask(new ControlRequest.Status()).done()).isTrue();
+        } finally {
+            try (var _ =
+                    FileChannel.open(fifo, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+                Files.delete(fifo);
+            }
+        }
+    }
+
     private ControlAnswer examine(List<String> files) throws IOException {
+        return ask(new ControlRequest.Doctor(files, false, Duration.ofSeconds(9)));
+    }
+
+    private ControlAnswer ask(ControlRequest request) throws IOException {
         return ControlClient.exchange(
-                directory.resolve(".s.PGWATCHDOG." + port),
-                new ControlRequest.Doctor(files, false, Duration.ofSeconds(9)),
-                Duration.ofSeconds(30));
+                directory.resolve(".s.PGWATCHDOG." + port), request, Duration.ofSeconds(30));
     }
 
     private Path configuration() throws IOException {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.vip.linux.InterfaceTable;
 import org.pgwatchdog.vip.linux.Link;
@@ -53,14 +54,14 @@ final class Announcer {
     void repeat(Link link) {
         long mine = generation.incrementAndGet();
         if (link.hasNeighbours()) {
-            Thread.ofVirtual().name(THREAD).start(() -> again(link.name(), mine));
+            Task.run(THREAD, () -> again(link.name(), mine));
         }
     }
 
     /// Announces the address, in the background only, through an interface that does not have it but answers for it.
     void announceThrough(String device) {
         long mine = generation.incrementAndGet();
-        Thread.ofVirtual().name(THREAD).start(() -> through(device, mine));
+        Task.run(THREAD, () -> through(device, mine));
     }
 
     /// Stops announcing, because the address leaves this host.

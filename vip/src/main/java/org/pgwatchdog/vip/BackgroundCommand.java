@@ -1,11 +1,12 @@
 package org.pgwatchdog.vip;
 
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Task;
 
 /// Runs an operator's command beside the caller, and ends it when it is no longer wanted. Thread-safe.
 final class BackgroundCommand {
     private final String name;
-    private @Nullable Thread running;
+    private @Nullable Task<?> running;
 
     /// @param name of its thread
     BackgroundCommand(String name) {
@@ -15,7 +16,7 @@ final class BackgroundCommand {
     /// Starts the command, and ends the one before it.
     synchronized void start(Runnable command) {
         stop();
-        running = Thread.ofVirtual().name(name).start(command);
+        running = Task.run(name, command);
     }
 
     /// Ends the command if it still runs. Does not wait for its end.

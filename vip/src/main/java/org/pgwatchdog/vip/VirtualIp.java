@@ -9,7 +9,7 @@ import org.pgwatchdog.vip.drift.VipMonitor;
 /// The virtual IP of the cluster, as this node can raise and drop it.
 ///
 /// Both operations are idempotent: acquiring a held address and releasing an absent one succeed. Calls block for about
-/// their limit at most and are made from virtual threads; concurrent calls of one object run one after the other.
+/// their limit at most and are made from worker threads; concurrent calls of one object run one after the other.
 /// Failures outside this process are returned as [VipOutcome], never thrown. An interrupt ends the call early as a
 /// failure and stays set.
 public interface VirtualIp extends AutoCloseable {

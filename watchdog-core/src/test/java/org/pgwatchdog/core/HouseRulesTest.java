@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// The tidy test of the whole repository: the length of methods and nullness (CONTRIBUTING.md). It reads the sources of
+/// The tidy test of the whole repository: method length, nullness and threads (CONTRIBUTING.md). It reads the sources of
 /// all modules as text.
 final class HouseRulesTest {
     private static final int METHOD_LINES_MAX = 70;
@@ -19,6 +19,10 @@ final class HouseRulesTest {
     private static final Pattern METHOD =
             Pattern.compile(
                     "^(?: {4}| {8})(?!return|throw|else|new|case|if|for|while|switch|try)[\\w<@].*");
+
+    private static final Pattern VIRTUAL_THREAD = Pattern.compile("ofVirtual|VirtualThread");
+    private static final Pattern OUTSIDE_THE_DAEMON =
+            Pattern.compile("^(aws-standin|bench|itest)/|^tools/.*/(demo/|Terminal\\.java)");
 
     @Test
     void methodsStaySmall() {
@@ -38,6 +42,28 @@ final class HouseRulesTest {
                                 && file.endsWith("package-info.java"))
                 .isNotEmpty()
                 .allMatch(file -> Checkout.read(file).contains("NullMarked"));
+    }
+
+    /// A file access or a native call keeps the carrier of a virtual thread, so a few that hang stop all virtual threads of
+    /// the process. The daemon uses `Task`, and virtual threads only for the requests to AWS (ARCHITECTURE.md).
+    @Test
+    void theDaemonUsesVirtualThreadsOnlyForRequestsToAws() {
+        assertThat(sources())
+                .filteredOn(file -> file.toString().contains("/src/main/"))
+                .filteredOn(file ->
+                        !OUTSIDE_THE_DAEMON
+                                .matcher(Checkout.ROOT.relativize(file).toString())
+                                .find())
+                .filteredOn(file -> VIRTUAL_THREAD.matcher(Checkout.read(file)).find())
+                .map(file -> String.valueOf(file.getFileName()))
+                .containsExactlyInAnyOrder(
+                        "Task.java",
+                        "LimitedCall.java",
+                        "Contacts.java",
+                        "InstanceMetadata.java",
+                        "PeerDialer.java",
+                        "PeerRpc.java",
+                        "Names.java");
     }
 
     /// The test of the test: it sees the code at all.

@@ -22,6 +22,7 @@ import org.pgwatchdog.bridge.pcp.PcpServer;
 import org.pgwatchdog.bridge.pool.HookAccess;
 import org.pgwatchdog.bridge.pool.PoolAccess;
 import org.pgwatchdog.bridge.pool.PoolBridge;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.ClusterCommand;
 import org.pgwatchdog.core.message.FailoverOperation;
@@ -174,7 +175,7 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
         clients.hold(FAILOVER_HOLD);
         return bridge.notice(notice)
                 .whenComplete((_, _) ->
-                        Thread.ofVirtual().name("client-hold").start(clients::releaseAfterChange));
+                        Task.run("client-hold", clients::releaseAfterChange));
     }
 
     /// PostgreSQL of a backend does not run any more, though nobody has stopped it.

@@ -66,7 +66,8 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
     private final NoticeLog notices;
     private final AtomicLong orders = new AtomicLong();
     private final ExecutorService worker =
-            Executors.newSingleThreadExecutor(Thread.ofVirtual().name("client-gate").factory());
+            Executors.newSingleThreadExecutor(
+                    Thread.ofPlatform().daemon().name("client-gate").factory());
 
     /// Whether clients are surely admitted. Used by the worker only.
     private boolean open;

@@ -31,6 +31,7 @@ import org.pgwatchdog.bridge.health.ReplicationCheck;
 import org.pgwatchdog.bridge.health.ReplicationReport;
 import org.pgwatchdog.bridge.health.RoleSurvey;
 import org.pgwatchdog.bridge.pool.DatabaseAccess;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.session.FailureKind;
 
@@ -118,7 +119,7 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
             stops.add(checks::close);
             checks.start();
         }
-        Thread.ofVirtual().name("jdbc-warm-up").start(this::warmUp);
+        Task.run("jdbc-warm-up", this::warmUp);
     }
 
     /// Asks all backends once to load JDBC and make its pools, which would otherwise delay the first failover.

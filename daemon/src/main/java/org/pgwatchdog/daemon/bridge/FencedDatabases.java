@@ -19,6 +19,7 @@ import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PrimaryRole;
 import org.pgwatchdog.core.model.MonotonicTime;
@@ -38,6 +39,9 @@ import org.slf4j.LoggerFactory;
 public final class FencedDatabases
         implements Driver.Databases, PrimaryFence.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FencedDatabases.class);
+
+    /// The time limit for listing a server's WAL directory.
+    private static final Duration DISK_MAX = Duration.ofSeconds(5);
 
     /// How long the start waits to learn which servers run as primaries. Other nodes must know that from the beginning.
     private static final Duration FIRST_LOOK_MAX = Duration.ofSeconds(3);
@@ -215,7 +219,7 @@ public final class FencedDatabases
         apply();
         for (int id : backends) {
             if (primaries.contains(id) && unpermitted.permitted(id)) {
-                Thread.ofVirtual().name("report-primary").start(this::report);
+                Task.run("report-primary", this::report);
             }
         }
     }
@@ -243,9 +247,9 @@ public final class FencedDatabases
         synchronized (this) {
             ending.add(backend);
         }
-        Thread.ofVirtual()
-                .name("end-primary")
-                .start(() -> {
+        Task.run(
+                "end-primary",
+                () -> {
                     int timeline = timelineOf(backend);
                     Outcome outcome = now.end(backend, orderly);
                     synchronized (this) {
@@ -263,7 +267,14 @@ public final class FencedDatabases
                 });
     }
 
+    /// The newest timeline in its files; 0 if that is unknown. A disk that hangs must not keep a primary from being fenced.
     private int timelineOf(int backend) {
+        return Task.start("timeline-" + backend, () -> readTimeline(backend))
+                .await(DISK_MAX)
+                .orElse(0);
+    }
+
+    private int readTimeline(int backend) {
         return servers.stream()
                 .filter(server -> server.backend() == backend)
                 .mapToInt(server -> Timeline.newest(server.dataDirectory()))
@@ -299,9 +310,9 @@ public final class FencedDatabases
     public void resume(int backend) {
         PrimaryFence now = current();
         if (now != null) {
-            Thread.ofVirtual()
-                    .name("resume-primary")
-                    .start(() -> {
+            Task.run(
+                    "resume-primary",
+                    () -> {
                         Optional<String> failure =
                                 forgetIfOutdated(backend)
                                         ? Optional.of(

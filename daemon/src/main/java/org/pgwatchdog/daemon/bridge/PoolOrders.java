@@ -6,6 +6,7 @@ import java.util.function.Function;
 import org.pgwatchdog.bridge.pcp.PcpAccepted;
 import org.pgwatchdog.bridge.pcp.PcpClient;
 import org.pgwatchdog.bridge.pcp.PcpOutcome;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.message.ClusterCommand;
 import org.pgwatchdog.core.model.NodeId;
@@ -13,12 +14,24 @@ import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.wire.pcp.PcpRequest;
 
 /// Carries out commands that another node sends to the whole cluster (protocol v4, 13.2), on the local pgpool over PCP
-/// and on this daemon. Each command runs on its own virtual thread.
+/// and on this daemon. Each command runs on its own thread.
 record PoolOrders(Optional<PcpClient> pcp, NoticeLog notices, BridgedPool.Orders self) {
     private static final String CODE = "CLUSTER_COMMAND";
 
+    /// Commands that may be in progress; one more is ignored.
+    private static final int COMMANDS_MAX = 16;
+
     void run(NodeId from, ClusterCommand command) {
-        Thread.ofVirtual().name("cluster-command").start(() -> carryOut(from, command));
+        if (!Task.tryRun("cluster-command", COMMANDS_MAX, () -> carryOut(from, command))) {
+            notices.tell(
+                    CODE,
+                    NoticeLevel.WARN,
+                    "a command of node "
+                            + from
+                            + " is ignored, because "
+                            + COMMANDS_MAX
+                            + " earlier ones have not ended");
+        }
     }
 
     private void carryOut(NodeId from, ClusterCommand command) {

@@ -18,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.daemon.logging.RepeatLimit;
 import org.slf4j.Logger;
@@ -37,8 +38,7 @@ public final class NotifySpool implements AutoCloseable {
 
     private static final Pattern NAME =
             Pattern.compile("([0-9]{1,10})\\.(notice|taken|tmp|writing|answer)");
-    private static final Executor ANSWERING =
-            task -> Thread.ofVirtual().name("notice-answer").start(task);
+    private static final Executor ANSWERING = task -> Task.run("notice-answer", task);
 
     /// Age at which an unread answer or an unfinished report is removed. Callers need a fraction of a second.
     static final Duration LEFTOVER_AGE = Duration.ofMinutes(1);

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.daemon.status.MonitorReport;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.ReadinessReport;
@@ -44,9 +45,9 @@ public final class DriftWatch implements AutoCloseable {
             begin();
         }
         List<MonitorLoop> last = ending;
-        Thread.ofVirtual()
-                .name("vip-retire")
-                .start(() -> {
+        Task.run(
+                "vip-retire",
+                () -> {
                     last.forEach(MonitorLoop::awaitEnd);
                     former.close();
                 });

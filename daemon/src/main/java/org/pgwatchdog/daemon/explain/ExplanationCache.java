@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 
@@ -15,6 +16,9 @@ import org.pgwatchdog.daemon.control.ControlRequest;
 public final class ExplanationCache {
     /// How long an explanation is cached for the status page.
     static final Duration LIFETIME = Duration.ofSeconds(5);
+
+    /// Different questions that may wait; one more is refused.
+    private static final int QUESTIONS_MAX = 32;
 
     private static final long KEPT_NANOS = LIFETIME.toNanos();
 
@@ -47,9 +51,8 @@ public final class ExplanationCache {
 
     private CompletableFuture<ControlAnswer> ask(ControlRequest.Explain request) {
         CompletableFuture<ControlAnswer> answer = new CompletableFuture<>();
-        Thread.ofVirtual()
-                .name("explanation")
-                .start(() -> {
+        Runnable answering =
+                () -> {
                     asking.lock();
                     try {
                         answer.complete(explain.apply(request));
@@ -58,7 +61,10 @@ public final class ExplanationCache {
                     } finally {
                         asking.unlock();
                     }
-                });
+                };
+        if (!Task.tryRun("explanation", QUESTIONS_MAX, answering)) {
+            answer.complete(ControlAnswer.failed("too many explanations are in progress"));
+        }
         return answer;
     }
 }

@@ -9,7 +9,7 @@ import org.pgwatchdog.core.model.VoteRecord;
 import org.pgwatchdog.core.model.WitnessRecord;
 
 /// What the core's effects ask of the drivers. Each method is called on the core's thread and never blocks: it queues the
-/// work or starts a virtual thread. That for the local pgpool is `bridge.LocalPool`.
+/// work or starts a task. That for the local pgpool is `bridge.LocalPool`.
 public interface Driver {
     /// The connections to the peers.
     interface Peers {

@@ -49,7 +49,7 @@ final class FlightShadow<E, F> {
     /// Queues a step that the recorder has dropped. Called by one thread or under one lock; returns at once.
     void forget(CoreLoop.Step<E, F> step) {
         if (follower == null) {
-            follower = Thread.ofVirtual().name("flight-shadow").start(this::follow);
+            follower = Thread.ofPlatform().daemon().name("flight-shadow").start(this::follow);
         }
         if (gaveUp == null && !waiting.offer(step)) {
             gaveUp = "the steps before were too many to follow";

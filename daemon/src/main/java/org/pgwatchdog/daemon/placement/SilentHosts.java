@@ -242,20 +242,13 @@ public final class SilentHosts implements AutoCloseable {
 
     /// All at once, because each host that is gone takes [#ANSWER_MAX].
     private static void runTogether(List<Runnable> probes) {
-        List<Thread> threads = probes.stream().map(Thread.ofVirtual()::start).toList();
-        try {
-            for (Thread probe : threads) {
-                probe.join();
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        probes.stream().map(probe -> Task.run("host-probe", probe)).toList().forEach(Task::join);
     }
 
     private void lookNow(int id, Backend backend) {
         Task<TcpProbe> probe =
                 Task.start(
-                        "backend-port",
+                        "backend-port-" + id,
                         () -> TcpProbe.of(backend.host(), backend.port(), ANSWER_MAX));
         // Its watchdog is asked only if the database's port is slow, and then at the same time.
         Optional<Task<Boolean>> mute =

@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import org.pgwatchdog.bridge.access.ClientHold;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.pool.PoolBridge;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.message.FailoverKind;
 import org.pgwatchdog.core.message.FailoverRequest;
@@ -159,7 +160,7 @@ final class NodeCluster implements Cluster {
         }
         if (System.nanoTime() - known.at() > HOSTS_AGE.toNanos()
                 && beside.replace(backend, known, new Beside(known.nodes(), System.nanoTime()))) {
-            Thread.ofVirtual().name("backend-host").start(() -> lookUp(backend, known.nodes()));
+            Task.run("backend-host", () -> lookUp(backend, known.nodes()));
         }
         return known.nodes();
     }

@@ -14,8 +14,8 @@ import org.pgwatchdog.daemon.loop.Driver;
 
 /// Carries out the core's requests to the witness store, and answers each with an event. Never blocks.
 ///
-/// Each request has a platform thread: a call to a file server that is away cannot be interrupted, and would take the carrier of
-/// all virtual threads with it. The core does not wait for a request that hangs, but sends another.
+/// Each request has its own thread, because a call to a file server that is down cannot be interrupted.
+/// The core does not wait for a request that hangs, but sends another.
 public final class WitnessDriver implements Driver.Witness, AutoCloseable {
     /// Requests that may hang at once; one more fails at once.
     private static final int REQUESTS_MAX = 16;

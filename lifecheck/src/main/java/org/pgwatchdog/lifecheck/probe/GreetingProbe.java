@@ -11,7 +11,7 @@ import org.pgwatchdog.session.ServerAddresses;
 
 /// Checks a PostgreSQL server or pgpool without a login. It asks whether the server supports TLS; any valid answer
 /// proves that its processes run. (A host with stopped processes still accepts connections but does not answer.)
-/// Blocks: call it from a virtual thread.
+/// Blocks: call it from a worker thread.
 public final class GreetingProbe {
     /// Length 8 and request code 80877103 (PostgreSQL frontend protocol, SSLRequest).
     static final byte[] SSL_REQUEST = {0, 0, 0, 8, 0x04, (byte) 0xd2, 0x16, 0x2f};

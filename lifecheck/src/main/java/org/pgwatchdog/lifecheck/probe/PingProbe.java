@@ -16,7 +16,7 @@ import org.pgwatchdog.session.ServerAddresses;
 
 /// Checks whether a trusted server is reachable (protocol v4, 15.5). It runs the configured command. Without one, it
 /// sends an ICMP echo itself, which takes milliseconds instead of the two seconds of `ping -c3`. If the process may not
-/// send ICMP, it runs the native default command. Blocks: call it from a virtual thread.
+/// send ICMP, it runs the native default command. Blocks: call it from a worker thread.
 public final class PingProbe {
     /// The native default of `trusted_server_command`.
     public static final String DEFAULT_COMMAND = "ping -q -c3 %h";

@@ -13,7 +13,7 @@ import org.pgwatchdog.session.PgSession;
 import org.pgwatchdog.session.SessionException;
 
 /// Sends the life check query to a pgpool: connect, query, disconnect (protocol v4, 15.4; native `wd_ping_pgpool`).
-/// Blocks up to twice the time limit: call it from a virtual thread, at most once at a time per node.
+/// Blocks up to twice the time limit: call it from a worker thread, at most once at a time per node.
 ///
 /// The session is not kept between two queries, because every session occupies one of pgpool's processes. With a short
 /// interval, each watchdog node would otherwise occupy one process of every pgpool permanently.

@@ -5,7 +5,7 @@ import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.SessionException;
 
 /// Checks on demand whether a backend accepts a login, for `pcp_node_info` and in relay mode. Keeps no session between
-/// two probes; at most one login per backend runs at a time. Thread-safe; blocks: call it from a virtual thread.
+/// two probes; at most one login per backend runs at a time. Thread-safe; blocks: call it from a worker thread.
 public final class BackendProbe implements AutoCloseable {
     static final String SESSION_NAME = "pgwatchdog_probe";
 

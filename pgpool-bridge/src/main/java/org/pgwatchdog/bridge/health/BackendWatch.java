@@ -17,7 +17,7 @@ import org.pgwatchdog.session.SessionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The health check of one backend, on its own virtual thread. Each check is a new login. The session of a successful
+/// The health check of one backend, on its own thread. Each check is a new login. The session of a successful
 /// check stays open until the next one and is monitored: if the server dies or is shut down, the session ends, and the
 /// next check starts immediately instead of after the period.
 final class BackendWatch implements Runnable {
@@ -53,7 +53,8 @@ final class BackendWatch implements Runnable {
                         "health-check-" + target.id(),
                         target.loginAs(target.login(), SESSION_NAME),
                         target.times().limits());
-        this.thread = Thread.ofVirtual().name("health-check-" + target.id()).unstarted(this);
+        this.thread =
+                Thread.ofPlatform().daemon().name("health-check-" + target.id()).unstarted(this);
     }
 
     void start() {

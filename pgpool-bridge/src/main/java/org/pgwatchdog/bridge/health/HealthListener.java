@@ -1,6 +1,6 @@
 package org.pgwatchdog.bridge.health;
 
-/// Receives the results of the health check. Called on the virtual thread of the backend's check, which continues when
+/// Receives the results of the health check. Called on the thread of the backend's check, which continues when
 /// the call returns. Calls for different backends may come at the same time.
 public interface HealthListener {
     /// The backend's health differs from the last report, or is known for the first time: checks began to fail or to

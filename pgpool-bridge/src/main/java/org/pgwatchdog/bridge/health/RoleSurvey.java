@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /// Asks all backends at the same time for their role and their replication (native `find_primary_node` and
 /// `check_replication_time_lag`, which ask one after the other). Keeps no sessions. Thread-safe; blocks: call it from a
-/// virtual thread.
+/// worker thread.
 public final class RoleSurvey implements AutoCloseable {
     static final String SESSION_NAME = "pgwatchdog_sr_check";
 
@@ -49,7 +49,9 @@ public final class RoleSurvey implements AutoCloseable {
         var time = new TimeLimit(limit);
         List<Task<BackendSighting>> questions =
                 backends.stream()
-                        .map(backend -> Task.start("role-survey", () -> look(backend, limit)))
+                        .map(backend ->
+                                Task.start(
+                                        "role-survey-" + backend.id(), () -> look(backend, limit)))
                         .toList();
         List<BackendSighting> sightings = new ArrayList<>();
         for (int index = 0; index < backends.size(); index++) {

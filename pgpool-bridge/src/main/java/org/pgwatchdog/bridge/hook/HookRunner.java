@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /// Runs the operator's commands with `/bin/sh -c`, as natives do with `system(3)`, but with a time limit.
 ///
-/// Thread-safe. Blocks the caller, a virtual thread, until the command has ended or has been killed with all processes
+/// Thread-safe. Blocks the caller, a worker thread, until the command has ended or has been killed with all processes
 /// that it started. Interrupting the caller ends the command, too. Logs what the command printed, then one line about
 /// its end.
 public final class HookRunner {

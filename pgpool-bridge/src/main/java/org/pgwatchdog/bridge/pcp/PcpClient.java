@@ -314,7 +314,7 @@ public final class PcpClient {
             return giveUp(talk);
         }
         Task<PcpOutcome<T>> call =
-                Task.startOnPlatformThread(
+                Task.start(
                         "pcp-call",
                         () -> {
                             try {

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.pcp.PcpDesk.Reply;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.wire.pcp.PcpAnswer;
 import org.pgwatchdog.wire.pcp.PcpFrame;
 import org.pgwatchdog.wire.pcp.PcpNode;
@@ -36,6 +37,10 @@ import org.slf4j.LoggerFactory;
 /// [#close].
 final class PcpSession extends SimpleChannelInboundHandler<PcpFrame> {
     private static final Logger LOG = LoggerFactory.getLogger(PcpSession.class);
+
+    /// Logins that may be reading the file of users; one more is refused.
+    private static final int LOGINS_MAX = 64;
+
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final String NO_MATCH = "username and/or password does not match";
 
@@ -194,15 +199,18 @@ final class PcpSession extends SimpleChannelInboundHandler<PcpFrame> {
         authenticated = false;
         work(service.patience().desk(), "the users could not be read in time");
         CompletableFuture<Boolean> verdict = new CompletableFuture<>();
-        Thread.ofVirtual()
-                .name("pcp-login")
-                .start(() -> {
+        Runnable checking =
+                () -> {
                     try {
                         verdict.complete(service.users().admits(login, used));
                     } catch (IOException | RuntimeException unreadable) {
                         verdict.completeExceptionally(unreadable);
                     }
-                });
+                };
+        if (!Task.tryRun("pcp-login", LOGINS_MAX, checking)) {
+            verdict.completeExceptionally(
+                    new IOException(LOGINS_MAX + " earlier reads have not ended"));
+        }
         quietly(verdict.whenComplete((right, failed) -> onLoop(() -> admit(login, right, failed))));
     }
 

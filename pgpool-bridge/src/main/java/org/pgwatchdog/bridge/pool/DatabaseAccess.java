@@ -4,7 +4,7 @@ import java.util.List;
 import org.pgwatchdog.bridge.engine.BackendRole;
 import org.pgwatchdog.bridge.engine.Following;
 
-/// Queries the databases. Each call blocks for a bounded time, on a virtual thread.
+/// Queries the databases. Each call blocks for a bounded time, on a worker thread.
 public interface DatabaseAccess {
     /// Checks whether the backend's server is running.
     Answer probe(int backend);

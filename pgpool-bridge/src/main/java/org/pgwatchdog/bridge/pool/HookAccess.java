@@ -2,7 +2,7 @@ package org.pgwatchdog.bridge.pool;
 
 import org.pgwatchdog.bridge.engine.HookCall;
 
-/// Runs the operator's commands. Blocks for a bounded time, on a virtual thread.
+/// Runs the operator's commands. Blocks for a bounded time, on a worker thread.
 public interface HookAccess {
     Ending run(HookCall call);
 

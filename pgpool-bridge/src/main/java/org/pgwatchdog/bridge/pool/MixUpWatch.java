@@ -4,6 +4,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.pgwatchdog.bridge.engine.BridgeEvent;
 import org.pgwatchdog.bridge.engine.PoolView;
+import org.pgwatchdog.command.time.Task;
 
 /// Notices that the local pgpool has mixed up its backends. That can only happen while its first attached backend is a
 /// standby, and shows in nothing but its answer to clients. So it is asked for a login then, one at a time, and otherwise
@@ -24,7 +25,7 @@ final class MixUpWatch {
         boolean due = System.nanoTime() - next >= 0;
         if (due && view.hasStandbyFirst() && underWay.compareAndSet(false, true)) {
             next = System.nanoTime() + BridgeLimits.LOGIN_INTERVAL.toNanos();
-            Thread.ofVirtual().name("pool-login").start(this::ask);
+            Task.run("pool-login", this::ask);
         }
     }
 

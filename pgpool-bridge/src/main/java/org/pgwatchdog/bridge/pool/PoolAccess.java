@@ -6,7 +6,7 @@ import org.pgwatchdog.bridge.engine.PoolChange;
 import org.pgwatchdog.bridge.engine.PoolView;
 import org.pgwatchdog.core.model.BackendStatuses;
 
-/// Reads and changes the backend status of the local pgpool. Each call blocks for a bounded time, on a virtual thread.
+/// Reads and changes the backend status of the local pgpool. Each call blocks for a bounded time, on a worker thread.
 public interface PoolAccess {
     /// Reads the backend status.
     Look look();

@@ -3,11 +3,13 @@ package org.pgwatchdog.bridge.pool;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -18,6 +20,7 @@ import org.pgwatchdog.bridge.engine.BridgeEvent;
 import org.pgwatchdog.bridge.engine.EngineSettings;
 import org.pgwatchdog.bridge.engine.HookCall;
 import org.pgwatchdog.bridge.engine.PoolNotice;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.FailoverRequest;
@@ -25,10 +28,13 @@ import org.pgwatchdog.core.model.MonotonicTime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A running bridge: the engine on its own thread, and a virtual thread for each blocking call. Each call that the
+/// A running bridge: the engine on its own thread, and a worker thread for each blocking call. Each call that the
 /// engine asks for ends with exactly one event, even if it fails.
 public final class PoolBridge implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PoolBridge.class);
+
+    /// Calls of one kind that may be in progress, which allows one for each backend. One more fails at once.
+    private static final int CALLS_MAX = 128;
 
     private final BridgeEngine engine;
     private final Accesses accesses;
@@ -40,6 +46,10 @@ public final class PoolBridge implements AutoCloseable {
     private final AtomicLong lastCaller = new AtomicLong();
     private final Thread thread;
     private volatile boolean closed;
+
+    /// Writes pgpool's status file, whose disk may hang. Only the latest status waits for its turn.
+    private final ThreadPoolExecutor statusFile = new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(1),
+ Thread.ofPlatform().daemon().name("pool-status-file").factory(), new ThreadPoolExecutor.DiscardOldestPolicy());
 
     /// The interfaces to the local pgpool, the databases and the operator's commands.
     public record Accesses(PoolAccess pool, DatabaseAccess databases, HookAccess hooks) {}
@@ -168,7 +178,7 @@ public final class PoolBridge implements AutoCloseable {
                                         change, verdict.accepted(), verdict.detail());
                             },
                             fault -> new BridgeEvent.PoolAnswered(change, false, fault));
-            case BridgeAction.LeaveStatus(var statuses) -> accesses.pool().leaveStatus(statuses);
+            case BridgeAction.LeaveStatus(var statuses) -> statusFile.execute(() -> accesses.pool().leaveStatus(statuses));
             case BridgeAction.ReleasePool release -> releasePool(() -> release(release));
             case BridgeAction.StopWaiting(var backends) ->
                     releasePool(() -> accesses.pool().stopWaiting(backends));
@@ -225,7 +235,8 @@ public final class PoolBridge implements AutoCloseable {
     }
 
     private static void releasePool(Runnable work) {
-        Thread.ofVirtual().name("release-pool").start(work);
+        if (!Task.tryRun("release-pool", CALLS_MAX, work)) {
+ LOG.warn("pgpool's processes are not signalled: {} earlier calls still hang", CALLS_MAX); }
     }
 
     private void release(BridgeAction.ReleasePool order) {
@@ -256,9 +267,7 @@ public final class PoolBridge implements AutoCloseable {
             String name,
             Supplier<BridgeEvent> work,
             java.util.function.Function<String, BridgeEvent> onFault) {
-        Thread.ofVirtual()
-                .name(name)
-                .start(() -> {
+        Runnable call = () -> {
                     BridgeEvent outcome;
                     try {
                         outcome = work.get();
@@ -266,16 +275,16 @@ public final class PoolBridge implements AutoCloseable {
                         LOG.error("{} failed", name, fault);
                         outcome = onFault.apply(fault.toString());
                     }
-                    offer(outcome);
-                });
+                    offer(outcome); };
+ if (!Task.tryRun(name, CALLS_MAX, call)) {
+ offer(onFault.apply(CALLS_MAX + " earlier calls still hang")); }
     }
 
     /// Stops the engine. Calls that are still running may finish, but nobody waits for them.
     @Override
     public void close() {
         closed = true;
-        watch.close();
-        thread.interrupt();
+        watch.close(); thread.interrupt(); statusFile.shutdown();
         callers.values().forEach(open -> open.complete(new Answer(false, "the node is ending")));
     }
 }

@@ -27,9 +27,9 @@ final class LongLooks {
     }
 
     /// Something under way on a thread of its own.
-    private record Look(CompletableFuture<PartOutcome> found, Thread thread) {
+    private record Look(CompletableFuture<PartOutcome> found, Task<?> task) {
         void end() {
-            thread.interrupt();
+            task.interrupt();
         }
     }
 
@@ -89,10 +89,7 @@ final class LongLooks {
     private Look begin(AwsPart eyes, Place here) {
         var found = new CompletableFuture<PartOutcome>();
         return new Look(
-                found,
-                Thread.ofVirtual()
-                        .name("aws-look-" + eyes.method())
-                        .start(() -> look(eyes, here, found)));
+                found, Task.run("aws-look-" + eyes.method(), () -> look(eyes, here, found)));
     }
 
     private void look(AwsPart eyes, Place here, CompletableFuture<PartOutcome> found) {

@@ -40,7 +40,7 @@ final class RouteRights {
     /// @return one problem for each table, tested now or earlier, that this node may not change
     List<AwsProblem> lacking(List<String> tables, Place here, Deadline deadline) {
         if (!rehearsed.getAndSet(true)) {
-            Thread.ofVirtual().name("aws-rehearsal").start(caller.clients()::rehearse);
+            Task.run("aws-rehearsal", caller.clients()::rehearse);
         }
         List<String> turn = turn(tables);
         Task.each(

@@ -31,7 +31,7 @@ public final class BackgroundLookup {
     ///
     /// @param ipv6 whether to look for IPv6 addresses instead of IPv4
     public static Resolved once(NameLookup lookup, String name, boolean ipv6, Duration limit) {
-        return Task.startOnPlatformThread("name-lookup", () -> lookup.resolve(name, ipv6))
+        return Task.start("lookup-" + name, () -> lookup.resolve(name, ipv6))
                 .await(limit)
                 .orElseGet(() ->
                         new Resolved.Failed(
@@ -51,7 +51,6 @@ public final class BackgroundLookup {
             return;
         }
         startedNanos = System.nanoTime();
-        // The JDK's lookup would block a carrier thread of virtual threads.
         Thread.ofPlatform().daemon().name("name-lookup").start(this::run);
     }
 

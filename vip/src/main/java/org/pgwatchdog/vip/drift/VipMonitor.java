@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /// Checks one of the places that decide where the virtual IP leads, such as a route table, and can repair it. Calls
-/// block for about their limit at most, are made from virtual threads, and end early when interrupted. A call never
+/// block for about their limit at most, are made from worker threads, and end early when interrupted. A call never
 /// waits for one that raises or drops the address, nor delays it.
 public interface VipMonitor {
     /// Its name in the metrics, such as `aws_route_table`.

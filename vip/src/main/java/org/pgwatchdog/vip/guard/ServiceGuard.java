@@ -40,7 +40,7 @@ public final class ServiceGuard implements Guard {
         this.socket = socket;
         this.introduction = introduction;
         this.watches = watches;
-        this.keeper = Thread.ofVirtual().name("vip-guard").unstarted(this::keep);
+        this.keeper = Thread.ofPlatform().daemon().name("vip-guard").unstarted(this::keep);
     }
 
     /// Starts a guard that is not armed; it connects in the background.

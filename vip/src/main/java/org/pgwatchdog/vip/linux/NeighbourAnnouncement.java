@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.pgwatchdog.command.time.Task;
 
 /// Announces to the neighbours on a link that this host has an address now, so that they forget the former holder.
 ///
@@ -35,7 +36,7 @@ public final class NeighbourAnnouncement {
         } finally {
             // The kernel closes a packet socket only after an RCU grace period of some ten
             // milliseconds, which must not delay a takeover.
-            Thread.ofVirtual().name("packet-socket-close").start(() -> Libc.close(fd));
+            Task.run("packet-socket-close", () -> Libc.close(fd));
         }
     }
 

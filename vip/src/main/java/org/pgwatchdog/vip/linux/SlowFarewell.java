@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.command.time.Task;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +40,6 @@ public final class SlowFarewell implements AutoCloseable {
     public void close() {
         List<Integer> open = List.copyOf(sockets);
         sockets.clear();
-        Thread.ofVirtual().name("packet-socket-close").start(() -> open.forEach(Libc::close));
+        Task.run("packet-socket-close", () -> open.forEach(Libc::close));
     }
 }

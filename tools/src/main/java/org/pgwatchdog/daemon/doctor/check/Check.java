@@ -8,7 +8,7 @@ import org.pgwatchdog.vip.TimeBudget;
 ///
 /// @param id its name in tables and JSON
 /// @param notNeeded why this configuration does not need the check; empty if it does
-/// @param body runs the check on its own virtual thread; may block, and is interrupted when its time is over
+/// @param body runs the check on its own thread; may block, and is interrupted when its time is over
 public record Check(String id, Optional<String> notNeeded, Body body) {
     /// The code of a check.
     @FunctionalInterface

@@ -7,7 +7,7 @@ import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.TimeBudget;
 import org.pgwatchdog.vip.aws.AwsProblem;
 
-/// Runs checks in parallel, each on a virtual thread, within the time limit of the whole run.
+/// Runs checks in parallel, each on a worker thread, within the time limit of the whole run.
 public final class CheckRun {
     private CheckRun() {}
 
@@ -23,10 +23,12 @@ public final class CheckRun {
         try {
             for (int i = 0; i < checks.size(); i++) {
                 Check check = checks.get(i);
+                Task<List<CheckFinding>> task = running.get(i);
                 findings.addAll(
-                        running.get(i)
-                                .await(time.remaining())
-                                .orElseGet(() -> late(check, time.limit())));
+                        task.isRefused()
+                                ? stillHanging(check)
+                                : task.await(time.remaining())
+                                        .orElseGet(() -> late(check, time.limit())));
             }
         } finally {
             running.forEach(Task::interrupt);
@@ -56,6 +58,14 @@ public final class CheckRun {
         }
         Duration took = Duration.ofNanos(System.nanoTime() - start);
         return found.stream().map(one -> one.by(check.id(), took)).toList();
+    }
+
+    private static List<CheckFinding> stillHanging(Check check) {
+        return CheckFinding.fail(
+                        "not checked, because this check still hangs in earlier runs of doctor",
+                        "look for a disk or a network file system of this host that does not respond")
+                .by(check.id(), Duration.ZERO)
+                .alone();
     }
 
     private static List<CheckFinding> late(Check check, Duration limit) {

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.ErrorCodes;
@@ -164,17 +165,27 @@ public final class InstanceMetadata {
     /// Repeats the request once if the connection breaks, which does no harm. A refused connection is not repeated.
     private ApiResult<String> answer(
             String verb, String path, String header, String value, long end) {
-        ApiResult<String> first = answerOnce(verb, path, header, value, end);
+        ApiResult<String> first = interruptibly(verb, path, header, value, end);
         return first instanceof ApiResult.Failed<String>(ApiFault fault)
                         && fault.code().equals(SocketException.class.getSimpleName())
-                ? answerOnce(verb, path, header, value, end)
+                ? interruptibly(verb, path, header, value, end)
                 : first;
+    }
+
+    private ApiResult<String> interruptibly(
+            String verb, String path, String header, String value, long end) {
+        if (Thread.currentThread().isInterrupted()) {
+            return fault(FaultKind.TIMED_OUT, path, "", "no time was left for it");
+        }
+        return Task.startOnVirtualThread(
+                        "aws-metadata", () -> answerOnce(verb, path, header, value, end))
+                .join();
     }
 
     private ApiResult<String> answerOnce(
             String verb, String path, String header, String value, long end) {
         long left = Math.min(REQUEST_MAX.toNanos(), end - System.nanoTime());
-        if (left <= 0 || Thread.currentThread().isInterrupted()) {
+        if (left <= 0) {
             return fault(FaultKind.TIMED_OUT, path, "", "no time was left for it");
         }
         try {

@@ -45,7 +45,7 @@ final class Contacts implements ExecutionInterceptor {
         var time = new TimeLimit(limit);
         // One refusal may only mean that something restarts.
         Task<Boolean> trying =
-                Task.start(
+                Task.startOnVirtualThread(
                         "aws-connect",
                         () -> Waits.until(limit, PAUSE, () -> connects(service, time)));
         boolean reached = trying.await(limit).orElse(false);

@@ -37,7 +37,7 @@ record LimitedCall(Credentials credentials) {
 
     private static <T> ApiResult<T> await(
             String name, String target, CallTerms terms, Supplier<ApiResult<T>> attempt) {
-        Task<ApiResult<T>> call = Task.start("aws-" + name, attempt);
+        Task<ApiResult<T>> call = Task.startOnVirtualThread("aws-" + name, attempt);
         Optional<ApiResult<T>> answer = call.await(terms.limit());
         if (answer.isEmpty()) {
             call.interrupt();

@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import org.pgwatchdog.command.time.Task;
 
 /// A server on loopback that answers each request as EC2 answers a change of a route. The calls of a takeover run
 /// against it in advance, so that the virtual machine has compiled their code. It exists only during this warm-up.
@@ -38,7 +39,7 @@ final class WarmUpServer implements AutoCloseable {
     /// @param patienceMillis time without a request after which a connection is closed
     WarmUpServer(int patienceMillis) throws IOException {
         this.listener = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
-        Thread.ofVirtual().name("aws-stage").start(() -> admit(patienceMillis));
+        Task.run("aws-stage", () -> admit(patienceMillis));
     }
 
     /// The URL of this server.
@@ -66,7 +67,7 @@ final class WarmUpServer implements AutoCloseable {
                 Socket connection = listener.accept();
                 connection.setSoTimeout(patienceMillis);
                 connection.setTcpNoDelay(true);
-                Thread.ofVirtual().name("aws-stage-connection").start(() -> serve(connection));
+                Task.run("aws-stage-connection", () -> serve(connection));
             }
         } catch (IOException _) {
             // Closed: the warm-up is over.
