@@ -89,7 +89,11 @@ final class RunCommand {
                 Logger log = LoggerFactory.getLogger(RunCommand.class);
                 warnings.forEach(one -> log.warn("{}", one));
                 OpenCluster.warning(settings).ifPresent(one -> log.warn("{}", one));
-                yield serve(() -> new Daemon(options, settings), out);
+                try {
+                    yield serve(() -> new Daemon(options, settings), out);
+                } finally {
+                    LogSetup.flush();
+                }
             }
         };
     }

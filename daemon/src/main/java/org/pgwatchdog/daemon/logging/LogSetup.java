@@ -1,13 +1,10 @@
 package org.pgwatchdog.daemon.logging;
 
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogManager;
-import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /// Configures the log of the process: one line per record on standard error, without reading configuration files.
@@ -32,10 +29,17 @@ public final class LogSetup {
         Level shown = levelOf(level);
         OURS.forEach(logger -> logger.setLevel(shown));
         CHATTY.setLevel(Level.SEVERE);
-        PrintStream err = System.err;
-        root.addHandler(new StreamHandler(err, new CompactFormatter(json, ZoneId.systemDefault())));
+        root.addHandler(
+                LogWriter.start(System.err, new CompactFormatter(json, ZoneId.systemDefault())));
         if (shown.intValue() > Level.INFO.intValue()) {
             root.setLevel(shown);
+        }
+    }
+
+    /// Waits briefly until all records are written.
+    public static void flush() {
+        for (Handler handler : Logger.getLogger("").getHandlers()) {
+            handler.flush();
         }
     }
 
@@ -52,37 +56,5 @@ public final class LogSetup {
             case "DEBUG" -> Level.FINE;
             default -> Level.INFO;
         };
-    }
-
-    /// Writes each record in one piece, so that lines of different threads do not mix.
-    private static final class StreamHandler extends Handler {
-        private final PrintStream out;
-
-        StreamHandler(PrintStream out, CompactFormatter formatter) {
-            this.out = out;
-            setFormatter(formatter);
-            setLevel(Level.ALL);
-        }
-
-        @Override
-        public void publish(LogRecord entry) {
-            if (isLoggable(entry)) {
-                byte[] line = getFormatter().format(entry).getBytes(StandardCharsets.UTF_8);
-                synchronized (out) {
-                    out.write(line, 0, line.length);
-                    out.flush();
-                }
-            }
-        }
-
-        @Override
-        public void flush() {
-            out.flush();
-        }
-
-        @Override
-        public void close() {
-            out.flush();
-        }
     }
 }
