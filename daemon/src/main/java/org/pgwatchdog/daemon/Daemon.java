@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.conf.Endpoint;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.event.NetworkCondition;
@@ -384,9 +385,11 @@ public final class Daemon {
         }
     }
 
-    /// Completes when the core responds; the systemd watchdog uses it.
+    /// Completes when the core and the bridge respond, both of which a failover needs; the systemd watchdog uses it. It also
+    /// asks for a worker thread, so that the core notices a lack of threads before a failover does.
     public CompletableFuture<?> pulse() {
-        return stack.snapshot();
+        boolean _ = Task.tryRun("pulse", 1, () -> {});
+        return CompletableFuture.allOf(stack.snapshot(), bridge.pulse());
     }
 
     /// Sets the listener that is called when an orderly stop begins. It replaces the previous one.
@@ -502,19 +505,31 @@ public final class Daemon {
     }
 
     private void fault(Throwable fault) {
-        Thread.ofPlatform()
-                .name("fault")
-                .start(() -> {
+        onOwnThread(
+                "fault",
+                () -> {
                     LOG.error("the core failed; releasing the virtual IP", fault);
                     nodeHistory.history().add("FATAL_FAULT", NoticeLevel.ERROR, fault.toString());
-                    faultDump.begin(reports::dump);
-                    end(1, "fault: " + fault);
+                    try {
+                        faultDump.begin(reports::dump);
+                    } finally {
+                        end(1, "fault: " + fault);
+                    }
                 });
     }
 
     private void end(int code, String reason) {
         if (ending.compareAndSet(false, true)) {
-            Thread.ofPlatform().name("end").start(() -> shutDown(code, reason));
+            onOwnThread("end", () -> shutDown(code, reason));
+        }
+    }
+
+    /// Uses the calling thread if the operating system refuses a new one, because the node must end in that case, too.
+    private static void onOwnThread(String name, Runnable work) {
+        try {
+            Thread.ofPlatform().name(name).start(work);
+        } catch (OutOfMemoryError _) {
+            work.run();
         }
     }
 

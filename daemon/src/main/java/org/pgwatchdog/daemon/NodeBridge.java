@@ -102,6 +102,11 @@ final class NodeBridge implements AutoCloseable {
         pool.ifPresent(one -> one.silentHosts().start());
     }
 
+    /// Completes when the bridge's thread responds; at once if the bridge is off.
+    CompletableFuture<?> pulse() {
+        return pool.isPresent() ? pool.get().pulse() : CompletableFuture.completedFuture(true);
+    }
+
     /// Passes on a report from the local pgpool's hook. The answer comes when the cluster has handled it.
     CompletionStage<ControlAnswer> notice(HookNotice notice) {
         if (pool.isEmpty()) {

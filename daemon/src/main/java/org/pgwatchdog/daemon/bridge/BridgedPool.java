@@ -165,6 +165,11 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
         databases.start(bridge::offer, () -> toolsOf(pool).tellsReasons());
     }
 
+    /// Completes when the bridge's thread responds.
+    public CompletableFuture<?> pulse() {
+        return bridge.pulse();
+    }
+
     /// Handles a report of the local pgpool's hook (`pgwatchdog notify`).
     public CompletionStage<PoolBridge.Answer> notice(PoolNotice notice) {
         if (notice.kind() != HookCall.Kind.FAILOVER || !ledger.isPrimary(notice.node())) {
@@ -174,8 +179,7 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
         // second later.
         clients.hold(FAILOVER_HOLD);
         return bridge.notice(notice)
-                .whenComplete((_, _) ->
-                        Task.run("client-hold", clients::releaseAfterChange));
+                .whenComplete((_, _) -> Task.run("client-hold", clients::releaseAfterChange));
     }
 
     /// PostgreSQL of a backend does not run any more, though nobody has stopped it.

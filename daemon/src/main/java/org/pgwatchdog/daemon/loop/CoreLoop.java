@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Workers;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.MonotonicTime;
 
@@ -21,7 +22,10 @@ import org.pgwatchdog.core.model.MonotonicTime;
 /// and the caller closes the connection they came from. This node's own events are never dropped; if
 /// [#EVENTS_MAX] of them wait, the core is stuck, which is a fault.
 ///
-/// A fault (such a full queue, or anything that the core or a route throws) ends the loop. The fault handler is called
+/// Work that gets no thread for a long time ([Workers#stall]) is a fault, too: the core could still lead, but its decisions,
+/// such as a failover, would not be carried out.
+///
+/// A fault (one of these two, or anything that the core or a route throws) ends the loop. The fault handler is called
 /// once; it releases the virtual IP and ends the process, because the node can no longer trust its own state.
 ///
 /// A passed deadline is served before waiting events: after a pause of the process, the core must learn how late it is
@@ -47,6 +51,7 @@ public final class CoreLoop<E, F> {
     private final FlightRecorder<E, F> recorder;
     private final Route<E, F> route;
     private final Consumer<Throwable> onFault;
+    private final Supplier<Optional<String>> stall;
     private final LinkedBlockingQueue<Item<E>> queue = new LinkedBlockingQueue<>(EVENTS_MAX);
     private final Thread thread;
     private volatile boolean ended;
@@ -74,6 +79,17 @@ public final class CoreLoop<E, F> {
             FlightRecorder<E, F> recorder,
             Route<E, F> route,
             Consumer<Throwable> onFault) {
+        this(core, clock, recorder, route, onFault, Workers::stall);
+    }
+
+    CoreLoop(
+            Core<E, F> core,
+            Supplier<MonotonicTime> clock,
+            FlightRecorder<E, F> recorder,
+            Route<E, F> route,
+            Consumer<Throwable> onFault,
+            Supplier<Optional<String>> stall) {
+        this.stall = stall;
         this.core = core;
         this.clock = clock;
         this.recorder = recorder;
@@ -152,6 +168,7 @@ public final class CoreLoop<E, F> {
             DeadlineGuard guard = new DeadlineGuard();
             while (!ended) {
                 turn(guard);
+                stall.get().ifPresent(why -> fault(new IllegalStateException(why)));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

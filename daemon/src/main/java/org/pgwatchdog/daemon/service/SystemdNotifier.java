@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /// Reports the daemon's state to systemd, if systemd started the process and expects such reports (`NOTIFY_SOCKET`).
 ///
 /// With a watchdog time (`WATCHDOG_USEC`, the unit's `WatchdogSec=`), it sends a sign of life three times in that time,
-/// each only after the core has answered a question. systemd therefore restarts a daemon whose core is stuck. Errors
+/// each only after the core and the bridge have responded. systemd therefore restarts a daemon in which one is stuck. Errors
 /// here never affect the daemon. Thread-safe.
 public final class SystemdNotifier implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SystemdNotifier.class);

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -27,6 +28,7 @@ class CoreLoopTest {
     private static final Event MESSAGE =
             new Event.MessageReceived(NodeId.of(1), 1, new PeerMessage.Unknown('?'));
 
+    private volatile Optional<String> stall = Optional.empty();
     private final ScriptedCore core = new ScriptedCore();
     private final CopyOnWriteArrayList<CoreLoop.Step<Event, Effect>> routed =
             new CopyOnWriteArrayList<>();
@@ -43,7 +45,8 @@ class CoreLoopTest {
                     ProcessClock.ofThisMachine(),
                     recorder,
                     routed::add,
-                    faults::add);
+                    faults::add,
+                    () -> stall);
 
     @AfterEach
     void end() throws InterruptedException {
@@ -107,6 +110,17 @@ class CoreLoopTest {
         loop.start(STARTED);
         await().until(() -> !faults.isEmpty());
         assertThat(faults.getFirst()).hasMessageContaining("again and again");
+        assertThat(loop.isAlive()).isFalse();
+    }
+
+    @Test
+    void workThatGetsNoThreadIsAFault() {
+        loop.start(STARTED);
+        await().until(() -> routed.size() == 1);
+        stall = Optional.of("the task hook-FAILOVER has no thread");
+        loop.offer(MESSAGE);
+        await().until(() -> !faults.isEmpty());
+        assertThat(faults).singleElement().asString().contains("hook-FAILOVER has no thread");
         assertThat(loop.isAlive()).isFalse();
     }
 

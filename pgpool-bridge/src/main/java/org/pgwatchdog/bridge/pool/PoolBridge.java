@@ -12,6 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.engine.BridgeAction;
@@ -44,12 +45,21 @@ public final class PoolBridge implements AutoCloseable {
     private final BlockingQueue<BridgeEvent> queue = new LinkedBlockingQueue<>(BridgeLimits.QUEUE);
     private final Map<Long, CompletableFuture<Answer>> callers = new ConcurrentHashMap<>();
     private final AtomicLong lastCaller = new AtomicLong();
+    private final AtomicReference<CompletableFuture<Boolean>> nextStep =
+            new AtomicReference<>(new CompletableFuture<>());
     private final Thread thread;
     private volatile boolean closed;
 
     /// Writes pgpool's status file, whose disk may hang. Only the latest status waits for its turn.
-    private final ThreadPoolExecutor statusFile = new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(1),
- Thread.ofPlatform().daemon().name("pool-status-file").factory(), new ThreadPoolExecutor.DiscardOldestPolicy());
+    private final ThreadPoolExecutor statusFile =
+            new ThreadPoolExecutor(
+                    0,
+                    1,
+                    1,
+                    TimeUnit.MINUTES,
+                    new ArrayBlockingQueue<>(1),
+                    Thread.ofPlatform().daemon().name("pool-status-file").factory(),
+                    new ThreadPoolExecutor.DiscardOldestPolicy());
 
     /// The interfaces to the local pgpool, the databases and the operator's commands.
     public record Accesses(PoolAccess pool, DatabaseAccess databases, HookAccess hooks) {}
@@ -90,6 +100,13 @@ public final class PoolBridge implements AutoCloseable {
         if (!closed && !queue.offer(event)) {
             LOG.error("the bridge is overloaded: dropped {}", event);
         }
+    }
+
+    /// Completes when the engine's thread has finished its next step, which shows that it is not stuck.
+    public CompletableFuture<?> pulse() {
+        CompletableFuture<Boolean> answer = nextStep.get().copy();
+        boolean _ = queue.offer(new BridgeEvent.Tick());
+        return answer;
     }
 
     /// Handles `pgwatchdog notify`. Completed when the cluster has made the change that the pool reports, or the time
@@ -137,6 +154,7 @@ public final class PoolBridge implements AutoCloseable {
                 LOG.error("the bridge failed on an event", fault);
                 cluster.tell(NoticeLevel.ERROR, "the bridge failed on an event: " + fault);
             }
+            nextStep.getAndSet(new CompletableFuture<>()).complete(true);
         }
     }
 
@@ -178,7 +196,8 @@ public final class PoolBridge implements AutoCloseable {
                                         change, verdict.accepted(), verdict.detail());
                             },
                             fault -> new BridgeEvent.PoolAnswered(change, false, fault));
-            case BridgeAction.LeaveStatus(var statuses) -> statusFile.execute(() -> accesses.pool().leaveStatus(statuses));
+            case BridgeAction.LeaveStatus(var statuses) ->
+                    statusFile.execute(() -> accesses.pool().leaveStatus(statuses));
             case BridgeAction.ReleasePool release -> releasePool(() -> release(release));
             case BridgeAction.StopWaiting(var backends) ->
                     releasePool(() -> accesses.pool().stopWaiting(backends));
@@ -236,7 +255,9 @@ public final class PoolBridge implements AutoCloseable {
 
     private static void releasePool(Runnable work) {
         if (!Task.tryRun("release-pool", CALLS_MAX, work)) {
- LOG.warn("pgpool's processes are not signalled: {} earlier calls still hang", CALLS_MAX); }
+            LOG.warn(
+                    "pgpool's processes are not signalled: {} earlier calls still hang", CALLS_MAX);
+        }
     }
 
     private void release(BridgeAction.ReleasePool order) {
@@ -267,7 +288,8 @@ public final class PoolBridge implements AutoCloseable {
             String name,
             Supplier<BridgeEvent> work,
             java.util.function.Function<String, BridgeEvent> onFault) {
-        Runnable call = () -> {
+        Runnable call =
+                () -> {
                     BridgeEvent outcome;
                     try {
                         outcome = work.get();
@@ -275,16 +297,20 @@ public final class PoolBridge implements AutoCloseable {
                         LOG.error("{} failed", name, fault);
                         outcome = onFault.apply(fault.toString());
                     }
-                    offer(outcome); };
- if (!Task.tryRun(name, CALLS_MAX, call)) {
- offer(onFault.apply(CALLS_MAX + " earlier calls still hang")); }
+                    offer(outcome);
+                };
+        if (!Task.tryRun(name, CALLS_MAX, call)) {
+            offer(onFault.apply(CALLS_MAX + " earlier calls still hang"));
+        }
     }
 
     /// Stops the engine. Calls that are still running may finish, but nobody waits for them.
     @Override
     public void close() {
         closed = true;
-        watch.close(); thread.interrupt(); statusFile.shutdown();
+        watch.close();
+        thread.interrupt();
+        statusFile.shutdown();
         callers.values().forEach(open -> open.complete(new Answer(false, "the node is ending")));
     }
 }
