@@ -29,6 +29,7 @@ public final class S3Service implements Service {
 
     private final Denials denials;
     private final Map<String, Map<String, String>> buckets = new TreeMap<>();
+    private final Map<String, String> kmsKeys = new TreeMap<>();
 
     public S3Service(Denials denials) {
         this.denials = denials;
@@ -38,6 +39,11 @@ public final class S3Service implements Service {
     public synchronized void createBucket(String name) {
         requireRoom(buckets, name);
         buckets.putIfAbsent(name, new TreeMap<>());
+    }
+
+    /// Gives a bucket default encryption with this KMS key. Reading then needs `kms:Decrypt`, and writing `kms:GenerateDataKey`.
+    public synchronized void encrypt(String bucket, String keyArn) {
+        kmsKeys.put(bucket, keyArn);
     }
 
     /// What an object holds, past the API and its log.
@@ -102,7 +108,8 @@ public final class S3Service implements Service {
             permit(call, "s3:ListBucket", name);
             throw noSuchKey();
         }
-        return ApiAnswer.of(200, "text/plain", text).with("ETag", etag(text));
+        useKey(call, name, "kms:Decrypt");
+return ApiAnswer.of(200, "text/plain", text).with("ETag", etag(text));
     }
 
     private ApiAnswer put(Call call, String name, Map<String, String> bucket, String key) {
@@ -126,13 +133,20 @@ public final class S3Service implements Service {
                     "PreconditionFailed",
                     "At least one of the pre-conditions you specified did not hold");
         }
-        requireRoom(bucket, key);
-        bucket.put(key, call.request().body());
+        useKey(call, name, "kms:GenerateDataKey");
+requireRoom(bucket, key); bucket.put(key, call.request().body());
         return ApiAnswer.of(200, "text/plain", "").with("ETag", etag(call.request().body()));
     }
 
     private void permit(Call call, String action, String resource) {
         denials.checkOther(action, call.caller().arn(), "arn:aws:s3:::" + resource);
+    }
+
+    private void useKey(Call call, String bucket, String action) {
+        String keyArn = kmsKeys.get(bucket);
+        if (keyArn != null) {
+            denials.checkOther(action, call.caller().arn(), keyArn);
+        }
     }
 
     private static void requireRoom(Map<String, ?> entries, String key) {

@@ -134,14 +134,27 @@ class WitnessStoreTest {
         assertThatThrownBy(store("s3://votes/billing", "pool")::read)
                 .hasMessageContaining("NoSuchBucket");
         aws.denials().deny(FaultMatch.action("s3:ListBucket"));
-        assertThatThrownBy(store(true)::read).hasMessageContaining("s3:ListBucket");
+        assertThatThrownBy(store(true)::read).hasMessageContaining("s3:ListBucket").hasMessageNotContaining("KMS");
         assertThatThrownBy(store(folder + "/not-mounted", "pool")::read)
                 .hasMessageContaining("no such directory");
         assertThat(folder.resolve("not-mounted")).doesNotExist();
     }
 
-    @Test
-    void theRecordOfAnotherClusterOrProgramIsNotTakenForOurs() throws IOException {
+    @ParameterizedTest
+ @ValueSource(strings = {"kms:GenerateDataKey", "kms:Decrypt"})
+ void aRefusalOfKmsIsExplained(String action) throws IOException {
+ String key = "arn:aws:kms:ap-northeast-1:123456789012:key/1234abcd";
+ aws.objects().encrypt("votes", key);
+ aws.denials().deny(FaultMatch.action(action));
+ WitnessStore store = store(true);
+
+ assertThatThrownBy(store::read).hasMessageContainingAll(action + " on resource: " + key, "KMS denies", "iam-policy --witness-kms-key");
+
+ aws.denials().clear();
+ assertThat(store.replace(WitnessRecord.NO_VERSION, RECORD).written()).isTrue();
+ }
+
+ @Test void theRecordOfAnotherClusterOrProgramIsNotTakenForOurs() throws IOException {
         String version = store(false).replace(WitnessRecord.NO_VERSION, RECORD).version();
         WitnessStore ofOthers = store(folder + "/shared", "other");
         assertThatThrownBy(ofOthers::read).hasMessageContaining("another hostname<N>");

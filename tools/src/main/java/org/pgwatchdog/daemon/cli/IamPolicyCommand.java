@@ -83,6 +83,12 @@ final class IamPolicyCommand implements Callable<Integer> {
                     "Only what the daemon needs, without the statement for pgwatchdog doctor.")
     private boolean withoutDoctor;
 
+    @Option(
+            names = "--witness-kms-key",
+            paramLabel = "ARN",
+            description = "The customer managed KMS key that encrypts the bucket of witness_store.")
+    private @Nullable String witnessKey;
+
     @Spec private @Nullable CommandSpec spec;
 
     @Override
@@ -94,6 +100,7 @@ final class IamPolicyCommand implements Callable<Integer> {
             Shape.REGION.check("--region", region);
         }
         WatchdogSettings settings = config.settings();
+        Optional<PolicyStatement> ofKey = ofWitnessKey(settings);
         AwsSettings aws = settings.aws();
         boolean method = settings.vip().methods().stream().anyMatch(VipMethod::isAws);
         if (!method && !aws.azCheck() && !WitnessPolicy.isNeeded(settings)) {
@@ -113,6 +120,7 @@ final class IamPolicyCommand implements Callable<Integer> {
         List<PolicyStatement> statements = statements(policy);
         if (!ofRole && !ofRoute53Role) {
             statements.addAll(WitnessPolicy.of(settings, policy.own().region()));
+            ofKey.ifPresent(statements::add);
         }
         if (method && !ofRole && !ofRoute53Role && !withoutDoctor) {
             statements.add(policy.ofDoctor(!aws.availabilityZone().isEmpty()));
@@ -122,6 +130,18 @@ final class IamPolicyCommand implements Callable<Integer> {
         out.println(document(statements));
         out.flush();
         return 0;
+    }
+
+    private Optional<PolicyStatement> ofWitnessKey(WatchdogSettings settings)
+            throws BadConfiguration {
+        if (witnessKey == null) {
+            return Optional.empty();
+        }
+        if (!WitnessPolicy.isNeeded(settings)) {
+            throw new BadConfiguration(
+                    List.of("pgwatchdog: --witness-kms-key, but witness_store names no bucket"));
+        }
+        return WitnessPolicy.ofKey(settings, Shape.KMS_KEY.check("--witness-kms-key", witnessKey));
     }
 
     private List<PolicyStatement> statements(LeastPolicy policy) throws BadConfiguration {

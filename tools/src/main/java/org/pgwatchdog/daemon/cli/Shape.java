@@ -19,6 +19,9 @@ enum Shape {
     ROLE(
             "arn:aws[a-z-]*:iam::[0-9]{12}:role/[\\x21-\\x7e]{1,512}",
             "arn:aws:iam::ACCOUNT:role/NAME"),
+    KMS_KEY(
+            "arn:aws[a-z-]*:kms:[a-z0-9-]{1,32}:[0-9]{12}:key/[A-Za-z0-9-]{1,64}",
+            "arn:aws:kms:REGION:ACCOUNT:key/ID, and not an alias"),
     ACCOUNT("[0-9]{12}", "twelve digits"),
     AVAILABILITY_ZONE(
             "(?=.{1,64}$)[a-z][a-z0-9]+(-[a-z0-9]+)+",

@@ -19,6 +19,9 @@ class IamPolicyCommandTest {
     private static final Path GOLDEN = Path.of("src/test/resources/iam-policy");
     private static final String TABLES =
             "vip_method = 'aws_route_table'\ndelegate_ip = '20.0.0.50'\n";
+    private static final String WITNESS =
+            "hostname1 = 'b'\nwd_port1 = 9000\npgpool_port1 = 9999\nheartbeat_hostname1 = 'b'\n"
+                    + "witness_store = 's3://votes/billing'\n";
     private static final List<String> HERE =
             List.of("--region", "ap-northeast-1", "--account", "123456789012");
 
@@ -36,11 +39,25 @@ class IamPolicyCommandTest {
 
     @Test
     void ofAWitnessStoreAlone() throws IOException {
-        String second =
-                "hostname1 = 'b'\nwd_port1 = 9000\npgpool_port1 = 9999\nheartbeat_hostname1 = 'b'\n";
-        compare(
-                "witness-store",
-                run(conf(second + "witness_store = 's3://votes/billing'\n"), HERE));
+        compare("witness-store", run(conf(WITNESS), HERE));
+    }
+
+    @Test
+    void ofAWitnessStoreWithACustomerManagedKey() throws IOException {
+        String key =
+                "arn:aws:kms:ap-northeast-1:123456789012:key/1234abcd-12ab-34cd-56ef-1234567890ab";
+        compare("witness-store-kms", run(conf(WITNESS), withKey(key)));
+
+        StandInCommands.Result alias = run(conf(WITNESS), withKey(key.replace(":key/", ":alias/")));
+        assertThat(alias.code()).isEqualTo(2);
+        assertThat(alias.err()).contains("not an alias");
+        StandInCommands.Result noBucket = run(conf(""), withKey(key));
+        assertThat(noBucket.code()).isEqualTo(2);
+        assertThat(noBucket.err()).contains("witness_store names no bucket");
+    }
+
+    private static List<String> withKey(String key) {
+        return Stream.concat(HERE.stream(), Stream.of("--witness-kms-key", key)).toList();
     }
 
     @Test

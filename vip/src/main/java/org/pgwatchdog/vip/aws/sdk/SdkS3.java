@@ -123,13 +123,32 @@ public final class SdkS3 implements AutoCloseable {
                         .map(other -> " (the bucket is in " + other + ", not in " + region + ")")
                         .orElse("");
         throw new IOException(
-                "s3:%s: HTTP %s %s: %s%s"
+                "s3:%s: HTTP %s %s: %s%s%s"
                         .formatted(
                                 action,
                                 head.statusCode(),
                                 answer.code(),
                                 answer.element("Message"),
-                                elsewhere));
+                                elsewhere,
+                                adviceOnKey(answer)));
+    }
+
+    /// S3 uses the bucket's KMS key with the caller's permissions, and reports a refusal of KMS as its own. It names the
+    /// denied action only to callers of the same account or organization.
+    private static String adviceOnKey(Answer answer) {
+        String permit =
+                "the role needs kms:GenerateDataKey and kms:Decrypt, and the key policy must allow them"
+                        + " (pgwatchdog iam-policy --witness-kms-key ARN)";
+        if (answer.code().equals("KMS.AccessDeniedException")
+                || (answer.code().equals("AccessDenied") && answer.body().contains("kms:"))) {
+            return "; KMS denies the use of the bucket's key: " + permit;
+        }
+        if (answer.code().startsWith("KMS.")) {
+            return "; the bucket's KMS key cannot be used: check that it exists and is enabled";
+        }
+        return answer.code().equals("AccessDenied") && !answer.body().contains("s3:")
+                ? "; if the bucket has a customer managed KMS key, " + permit
+                : "";
     }
 
     private Answer send(SdkHttpRequest.Builder request, String body) throws IOException {
