@@ -30,6 +30,17 @@ public final class S3Service implements Service {
     private final Denials denials;
     private final Map<String, Map<String, String>> buckets = new TreeMap<>();
     private final Map<String, String> kmsKeys = new TreeMap<>();
+    private IfMatch ifMatch = IfMatch.QUOTES_OPTIONAL;
+
+    /// How a write understands the header `If-Match`.
+    public enum IfMatch {
+        /// As at AWS.
+        QUOTES_OPTIONAL,
+        /// As in some releases of Ceph RGW: an ETag in quotes never matches.
+        UNQUOTED_ONLY,
+        /// A broken store: an ETag in quotes never matches, and one without is not checked.
+        UNQUOTED_IGNORED
+    }
 
     public S3Service(Denials denials) {
         this.denials = denials;
@@ -44,6 +55,11 @@ public final class S3Service implements Service {
     /// Gives a bucket default encryption with this KMS key. Reading then needs `kms:Decrypt`, and writing `kms:GenerateDataKey`.
     public synchronized void encrypt(String bucket, String keyArn) {
         kmsKeys.put(bucket, keyArn);
+    }
+
+    /// Makes all buckets behave like another implementation of S3.
+    public synchronized void understand(IfMatch how) {
+        ifMatch = how;
     }
 
     /// What an object holds, past the API and its log.
@@ -109,12 +125,18 @@ public final class S3Service implements Service {
             throw noSuchKey();
         }
         useKey(call, name, "kms:Decrypt");
-return ApiAnswer.of(200, "text/plain", text).with("ETag", etag(text));
+        return ApiAnswer.of(200, "text/plain", text).with("ETag", etag(text));
     }
 
     private ApiAnswer put(Call call, String name, Map<String, String> bucket, String key) {
         String old = bucket.get(key);
-        String match = call.request().header("if-match").replace("\"", "");
+        String header = call.request().header("if-match");
+        String match =
+                switch (ifMatch) {
+                    case QUOTES_OPTIONAL -> header.replace("\"", "");
+                    case UNQUOTED_ONLY -> header;
+                    case UNQUOTED_IGNORED -> header.startsWith("\"") ? header : "";
+                };
         String noneMatch = call.request().header("if-none-match");
         if (!noneMatch.isEmpty() && !noneMatch.equals("*")) {
             throw notImplemented();
@@ -134,7 +156,8 @@ return ApiAnswer.of(200, "text/plain", text).with("ETag", etag(text));
                     "At least one of the pre-conditions you specified did not hold");
         }
         useKey(call, name, "kms:GenerateDataKey");
-requireRoom(bucket, key); bucket.put(key, call.request().body());
+        requireRoom(bucket, key);
+        bucket.put(key, call.request().body());
         return ApiAnswer.of(200, "text/plain", "").with("ETag", etag(call.request().body()));
     }
 

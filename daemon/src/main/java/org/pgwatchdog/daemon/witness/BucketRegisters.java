@@ -13,7 +13,10 @@ import org.pgwatchdog.vip.aws.sdk.Identity;
 import org.pgwatchdog.vip.aws.sdk.SdkS3;
 
 /// Registers in a folder of a bucket. Each is an object, and its ETag is the version.
-record BucketRegisters(SdkS3 s3, String folder) implements Registers {
+///
+/// @param quotes whether `If-Match` has the ETag in quotes, as HTTP requires. Some releases of Ceph RGW compare the header
+///     with the ETag without its quotes, and so refuse every such write.
+record BucketRegisters(SdkS3 s3, String folder, boolean quotes) implements Registers {
     /// The longest wait for a connection or for the instance metadata.
     private static final Duration LIMIT = Duration.ofSeconds(2);
 
@@ -33,7 +36,7 @@ record BucketRegisters(SdkS3 s3, String folder) implements Registers {
                         LIMIT,
                         new Identity(aws.identity().profile(), "", "", ""));
         return new BucketRegisters(
-                new SdkS3(settings, bucket.endpoint(), bucket.name()), bucket.folder());
+                new SdkS3(settings, bucket.endpoint(), bucket.name()), bucket.folder(), true);
     }
 
     private static String region(WitnessSettings.Bucket bucket, AwsSettings aws)
@@ -58,7 +61,16 @@ record BucketRegisters(SdkS3 s3, String folder) implements Registers {
     @Override
     public Optional<String> replace(String name, Optional<String> version, String text)
             throws IOException {
-        return s3.put(folder + "/" + name, version, text + "\n");
+        return s3.put(folder + "/" + name, version.map(this::condition), text + "\n");
+    }
+
+    private String condition(String etag) {
+        return quotes ? etag : etag.replaceFirst("^\"([\\w-]+)\"$", "$1");
+    }
+
+    @Override
+    public Optional<Registers> alternative() {
+        return quotes ? Optional.of(new BucketRegisters(s3, folder, false)) : Optional.empty();
     }
 
     @Override

@@ -19,6 +19,12 @@ interface Registers extends AutoCloseable {
     /// @return the new version; empty if the register had another one. It may also be empty although the text was replaced.
     Optional<String> replace(String name, Optional<String> version, String text) throws IOException;
 
+    /// The same registers with another notation for the condition of a write, for a store that does not understand this one.
+    /// Both share their resources.
+    default Optional<Registers> alternative() {
+        return Optional.empty();
+    }
+
     @Override
     default void close() {}
 }

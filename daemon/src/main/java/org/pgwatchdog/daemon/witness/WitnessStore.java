@@ -83,20 +83,28 @@ public final class WitnessStore implements AutoCloseable {
         }
         Registers opened = opener.open();
         try {
-            requireComparisons(opened);
+            Registers proven = passingTrial(opened);
+            registers = proven;
+            return proven;
         } catch (IOException | RuntimeException failure) {
             opened.close();
             throw failure;
         }
-        registers = opened;
-        return opened;
     }
 
-    private void requireComparisons(Registers store) throws IOException {
+    /// The registers in the notation that passes the whole trial. The notation is chosen only here: a refused write of the
+    /// record is never repeated in another one.
+    private Registers passingTrial(Registers store) throws IOException {
         Optional<String> first = change(store, store.read(trial).map(Registers.Value::version));
         Optional<String> second = first.isEmpty() ? first : change(store, first);
         if (second.isEmpty()) {
-            throw new IOException("it refuses a write whose condition holds (" + trial + ")");
+            return passingTrial(
+                    store.alternative()
+                            .orElseThrow(() ->
+                                    new IOException(
+                                            "it refuses a write whose condition holds ("
+                                                    + trial
+                                                    + ")")));
         }
         if (change(store, first).isPresent() || change(store, Optional.empty()).isPresent()) {
             throw new IOException(
@@ -105,6 +113,7 @@ public final class WitnessStore implements AutoCloseable {
         if (!store.read(trial).map(Registers.Value::version).equals(second)) {
             throw new IOException("it does not show what was last written (" + trial + ")");
         }
+        return store;
     }
 
     private Optional<String> change(Registers store, Optional<String> version) throws IOException {

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.awsstandin.AwsStandIn;
 import org.pgwatchdog.awsstandin.fault.FaultEffect;
 import org.pgwatchdog.awsstandin.fault.FaultMatch;
+import org.pgwatchdog.awsstandin.s3.S3Service;
 import org.pgwatchdog.awsstandin.world.WorldBuilder;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
@@ -134,27 +135,34 @@ class WitnessStoreTest {
         assertThatThrownBy(store("s3://votes/billing", "pool")::read)
                 .hasMessageContaining("NoSuchBucket");
         aws.denials().deny(FaultMatch.action("s3:ListBucket"));
-        assertThatThrownBy(store(true)::read).hasMessageContaining("s3:ListBucket").hasMessageNotContaining("KMS");
+        assertThatThrownBy(store(true)::read)
+                .hasMessageContaining("s3:ListBucket")
+                .hasMessageNotContaining("KMS");
         assertThatThrownBy(store(folder + "/not-mounted", "pool")::read)
                 .hasMessageContaining("no such directory");
         assertThat(folder.resolve("not-mounted")).doesNotExist();
     }
 
     @ParameterizedTest
- @ValueSource(strings = {"kms:GenerateDataKey", "kms:Decrypt"})
- void aRefusalOfKmsIsExplained(String action) throws IOException {
- String key = "arn:aws:kms:ap-northeast-1:123456789012:key/1234abcd";
- aws.objects().encrypt("votes", key);
- aws.denials().deny(FaultMatch.action(action));
- WitnessStore store = store(true);
+    @ValueSource(strings = {"kms:GenerateDataKey", "kms:Decrypt"})
+    void aRefusalOfKmsIsExplained(String action) throws IOException {
+        String key = "arn:aws:kms:ap-northeast-1:123456789012:key/1234abcd";
+        aws.objects().encrypt("votes", key);
+        aws.denials().deny(FaultMatch.action(action));
+        WitnessStore store = store(true);
 
- assertThatThrownBy(store::read).hasMessageContainingAll(action + " on resource: " + key, "KMS denies", "iam-policy --witness-kms-key");
+        assertThatThrownBy(store::read)
+                .hasMessageContainingAll(
+                        action + " on resource: " + key,
+                        "KMS denies",
+                        "iam-policy --witness-kms-key");
 
- aws.denials().clear();
- assertThat(store.replace(WitnessRecord.NO_VERSION, RECORD).written()).isTrue();
- }
+        aws.denials().clear();
+        assertThat(store.replace(WitnessRecord.NO_VERSION, RECORD).written()).isTrue();
+    }
 
- @Test void theRecordOfAnotherClusterOrProgramIsNotTakenForOurs() throws IOException {
+    @Test
+    void theRecordOfAnotherClusterOrProgramIsNotTakenForOurs() throws IOException {
         String version = store(false).replace(WitnessRecord.NO_VERSION, RECORD).version();
         WitnessStore ofOthers = store(folder + "/shared", "other");
         assertThatThrownBy(ofOthers::read).hasMessageContaining("another hostname<N>");
@@ -162,6 +170,23 @@ class WitnessStoreTest {
         Path record = folder.resolve("shared/record");
         Files.move(record.resolve(version), record.resolve("notes.txt"));
         assertThatThrownBy(store(false)::read).hasMessageContaining("none of this release");
+    }
+
+    @Test
+    void aStoreThatWantsAnETagWithoutQuotesStillComparesIt() throws Exception {
+        aws.objects().understand(S3Service.IfMatch.UNQUOTED_ONLY);
+        onlyWhoKnowsTheVersionChangesTheRecord(true);
+        ofWritesThatRaceOneWins(true);
+    }
+
+    @Test
+    void aStoreThatIgnoresAnETagWithoutQuotesIsNeverUsed() throws IOException {
+        aws.objects().understand(S3Service.IfMatch.UNQUOTED_IGNORED);
+        WitnessStore store = store(true);
+
+        assertThatThrownBy(() -> store.replace(WitnessRecord.NO_VERSION, RECORD))
+                .hasMessageContaining("cannot be a witness");
+        assertThat(aws.objects().text("votes", "billing/record")).isEmpty();
     }
 
     @Test
