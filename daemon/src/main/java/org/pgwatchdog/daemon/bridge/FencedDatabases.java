@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -35,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Connects the core with the PostgreSQL servers of this host (`primary_fencing`): hands on its permits, has servers ended, and
-/// reports which ones run as primaries. Thread-safe; nothing but [#start], [#primarySilent] and [#close] waits.
+/// reports which ones run as primaries. Thread-safe; the methods that the core calls never wait.
 public final class FencedDatabases
         implements Driver.Databases, PrimaryFence.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FencedDatabases.class);
@@ -60,6 +61,9 @@ public final class FencedDatabases
     private final SortedSet<Integer> ending = new TreeSet<>();
 
     private final UnpermittedPrimaries unpermitted;
+
+    /// Keeps the reports in order. Never taken by the core's thread.
+    private final Object reporting = new Object();
 
     private SortedSet<Integer> primaries = new TreeSet<>();
     private SortedMap<Integer, WalPosition> heldBack = new TreeMap<>();
@@ -128,58 +132,84 @@ public final class FencedDatabases
         return Optional.of(guard);
     }
 
-    /// Tells the core which databases this node guards.
-    public synchronized void report() {
+    /// Tells the core which databases this node guards. Reads their files, and therefore does not hold the lock that
+    /// [#permit] needs on the core's thread.
+    public void report() {
+        synchronized (reporting) {
+            roles().map(now -> now.read(servers)).ifPresent(core);
+        }
+    }
+
+    private synchronized Optional<Roles> roles() {
         if (fence == null) {
-            return;
+            return Optional.empty();
         }
-        List<Integer> all = servers.stream().map(PrimaryFence.Server::backend).toList();
-        List<PrimaryRole> running = new ArrayList<>();
-        List<PrimaryRole> held = new ArrayList<>();
-        for (PrimaryFence.Server server : servers) {
-            int id = server.backend();
-            if (primaries.contains(id)) {
-                running.add(
-                        new PrimaryRole(
-                                id, unpermitted.timelineOfRunning(id, server.dataDirectory())));
-            } else if (heldBack.containsKey(id)) {
-                held.add(
-                        new PrimaryRole(
-                                id,
-                                unpermitted.timelineOfStopped(
-                                        id, (int) heldBack.get(id).timeline())));
-            } else if (ended.containsKey(id)) {
-                held.add(new PrimaryRole(id, ended.get(id)));
-            } else if (fence.isFormerPrimary(id)) {
-                // It was ended by an earlier process.
-                held.add(
-                        new PrimaryRole(
-                                id,
-                                unpermitted.timelineOfStopped(
-                                        id, Timeline.newest(server.dataDirectory()))));
+        return Optional.of(
+                new Roles(
+                        fence,
+                        Set.copyOf(primaries),
+                        Map.copyOf(heldBack),
+                        Map.copyOf(ended),
+                        unpermitted.copy()));
+    }
+
+    /// What was known about the servers at one moment.
+    private record Roles(
+            PrimaryFence fence,
+            Set<Integer> primaries,
+            Map<Integer, WalPosition> heldBack,
+            Map<Integer, Integer> ended,
+            UnpermittedPrimaries unpermitted) {
+        /// Adds the timelines from the servers' files.
+        Event read(List<PrimaryFence.Server> servers) {
+            List<Integer> all = servers.stream().map(PrimaryFence.Server::backend).toList();
+            List<PrimaryRole> running = new ArrayList<>();
+            List<PrimaryRole> held = new ArrayList<>();
+            for (PrimaryFence.Server server : servers) {
+                int id = server.backend();
+                if (primaries.contains(id)) {
+                    running.add(
+                            new PrimaryRole(
+                                    id, unpermitted.timelineOfRunning(id, server.dataDirectory())));
+                } else if (heldBack.containsKey(id)) {
+                    held.add(
+                            new PrimaryRole(
+                                    id,
+                                    unpermitted.timelineOfStopped(
+                                            id, (int) heldBack.get(id).timeline())));
+                } else if (ended.containsKey(id)) {
+                    held.add(new PrimaryRole(id, ended.get(id)));
+                } else if (fence.isFormerPrimary(id)) {
+                    // It was ended by an earlier process.
+                    held.add(
+                            new PrimaryRole(
+                                    id,
+                                    unpermitted.timelineOfStopped(
+                                            id, Timeline.newest(server.dataDirectory()))));
+                }
             }
+            return new Event.DatabasesGuarded(all, running, held);
         }
-        core.accept(new Event.DatabasesGuarded(all, running, held));
     }
 
     // What the fence reports.
 
     @Override
     public void primariesRunning(SortedSet<Integer> backends) {
-        lostSince(backends).forEach(died::accept);
+        lostSince(backends).stream()
+                .filter(FencedDatabases::hasDied)
+                .forEach(server -> died.accept(server.backend()));
     }
 
     /// Takes note of the primaries that run now.
     ///
-    /// @return those that have died since
-    private synchronized List<Integer> lostSince(Set<Integer> backends) {
-        List<Integer> lost =
+    /// @return those that have ended since, and not on this node's order
+    private synchronized List<PrimaryFence.Server> lostSince(Set<Integer> backends) {
+        List<PrimaryFence.Server> lost =
                 servers.stream()
                         .filter(server -> primaries.contains(server.backend()))
                         .filter(server -> !backends.contains(server.backend()))
                         .filter(server -> !ending.contains(server.backend()))
-                        .filter(FencedDatabases::hasDied)
-                        .map(PrimaryFence.Server::backend)
                         .toList();
         if (!until.equals(MonotonicTime.ZERO)) {
             for (int id : backends) {

@@ -22,6 +22,14 @@ final class UnpermittedPrimaries {
         this.isMistake = isMistake;
     }
 
+    /// An independent copy.
+    UnpermittedPrimaries copy() {
+        UnpermittedPrimaries copy = new UnpermittedPrimaries(isMistake);
+        copy.unpermitted.addAll(unpermitted);
+        copy.mistaken.addAll(mistaken);
+        return copy;
+    }
+
     /// The server has become a primary without a permit.
     void promoted(int backend) {
         unpermitted.add(backend);
