@@ -1,7 +1,7 @@
 package org.pgwatchdog.database;
 
 /// Until when primaries may run, on the kernel's clock since boot, which counts the time of a suspended machine, too.
-/// Thread-safe; a renewal costs about a microsecond.
+/// Thread-safe; a renewal does not wait for the disk.
 final class Permit {
     /// Until something ends it.
     static final long ALWAYS = Long.MAX_VALUE;
@@ -25,6 +25,11 @@ final class Permit {
 
     boolean isValid() {
         return alarm.now() < end;
+    }
+
+    /// Waits briefly until the guard and the next process can see the last renewal.
+    void flush() {
+        file.flush();
     }
 
     /// How often it was renewed only after it had ended.

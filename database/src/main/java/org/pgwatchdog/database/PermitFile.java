@@ -1,9 +1,7 @@
 package org.pgwatchdog.database;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -11,22 +9,48 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.pgwatchdog.command.time.Task;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// The end of the permit where the guard and the next process find it: a file that is mapped into memory, so that a
-/// renewal is one store. `primary-fence.sh` reads it, too.
+/// The end of the permit where the guard and the next process find it: a small file, which `primary-fence.sh`
+/// reads, too. A renewal is written in the background, so that a hanging disk does not block the caller. The file may
+/// therefore show an earlier end than the permit has, but not a later one.
 ///
 /// It has the end, the start of the newest fence, which tells that one from all others, both in nanoseconds since boot, and
 /// the id of that boot. Thread-safe.
 final class PermitFile {
     static final String NAME = "primary-fence.permit";
 
+    private static final Logger LOG = LoggerFactory.getLogger(PermitFile.class);
+
+    /// How long [#flush] waits for the disk.
+    private static final Duration FLUSH_MAX = Duration.ofSeconds(2);
+
+    /// The same end differs by this much at most between two conversions of the clock. The guard acts ten times as early.
+    private static final long JITTER_NANOS = 10_000_000;
+
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final int BOOT = 2 * Long.BYTES;
 
-    private final MemorySegment memory;
+    /// Not a channel, which an interrupt would close.
+    private final RandomAccessFile file;
 
-    private PermitFile(MemorySegment memory) {
-        this.memory = memory;
+    private final AtomicBoolean writing = new AtomicBoolean();
+    private volatile long wanted;
+
+    /// The end that the file has, or that is being written to it.
+    private volatile long stored;
+
+    /// Whether the last write failed. Guarded by this.
+    private boolean failing;
+
+    private PermitFile(RandomAccessFile file, long end) {
+        this.file = file;
+        this.wanted = end;
+        this.stored = end;
     }
 
     /// What the last process left.
@@ -66,13 +90,11 @@ final class PermitFile {
                 FileChannel.open(
                         directory.resolve(NAME),
                         StandardOpenOption.CREATE,
-                        StandardOpenOption.READ,
                         StandardOpenOption.WRITE)) {
             file.write(content, 0);
             file.truncate(content.capacity());
-            return new PermitFile(
-                    file.map(FileChannel.MapMode.READ_WRITE, 0, BOOT, Arena.ofAuto()));
         }
+        return new PermitFile(new RandomAccessFile(directory.resolve(NAME).toFile(), "rw"), end);
     }
 
     private static byte[] boot() throws IOException {
@@ -81,7 +103,50 @@ final class PermitFile {
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
+    /// Sets the end. Waits for the disk only if the permit is shortened or becomes unlimited. One caller at a time.
     void write(long end) {
-        memory.set(ValueLayout.JAVA_LONG, 0, end);
+        wanted = end;
+        if (end == stored) {
+            return;
+        }
+        if (end < stored - JITTER_NANOS || end == Permit.ALWAYS) {
+            store();
+        } else if (writing.compareAndSet(false, true)) {
+            Task.run("permit-file", this::storeRenewals);
+        }
+    }
+
+    /// Waits briefly until the last renewal is in the file.
+    void flush() {
+        boolean _ = Limited.await(FLUSH_MAX, () -> !writing.get() && stored == wanted);
+    }
+
+    private void storeRenewals() {
+        do {
+            store();
+            writing.set(false);
+        } while (stored != wanted && writing.compareAndSet(false, true));
+    }
+
+    private synchronized void store() {
+        long end;
+        do { // Either write() sees this end, or this thread sees its shorter one.
+            end = wanted;
+            stored = end;
+        } while (end != wanted);
+        try {
+            file.seek(0);
+            file.write(
+                    ByteBuffer.allocate(Long.BYTES)
+                            .order(ByteOrder.nativeOrder())
+                            .putLong(end)
+                            .array());
+            failing = false;
+        } catch (IOException e) {
+            if (!failing) {
+                LOG.error("cannot write {} in state_dir: {}", NAME, e.getMessage());
+            }
+            failing = true;
+        }
     }
 }

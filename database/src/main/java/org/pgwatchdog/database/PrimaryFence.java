@@ -129,7 +129,7 @@ public final class PrimaryFence implements AutoCloseable {
     }
 
     /// Lets these servers accept writes as primaries until then, and no others. One that does not run now and is not among
-    /// them will start as a standby. A renewal costs about a microsecond.
+    /// them will start as a standby. A renewal does not wait for the disk.
     ///
     /// @param backends their numbers
     /// @param untilNanos on the clock of [System#nanoTime]
@@ -261,6 +261,7 @@ public final class PrimaryFence implements AutoCloseable {
         } else {
             LOG.error("the thread that suspends PostgreSQL does not end, so all stays as it is");
         }
+        permit.flush();
         guard.release();
     }
 }
