@@ -95,7 +95,12 @@ public final class HostNames {
         CompletableFuture<List<InetAddress>> answer = before == null ? fresh : before;
         if (before == null) {
             // The look-up cannot be interrupted.
-            Thread.ofPlatform().daemon().name("name-lookup").start(() -> lookUp(host, answer));
+            try {
+                Thread.ofPlatform().daemon().name("name-lookup").start(() -> lookUp(host, answer));
+            } catch (OutOfMemoryError noThread) {
+                underWay.remove(host);
+                answer.completeExceptionally(noThread);
+            }
         }
         Duration patience =
                 last == null
