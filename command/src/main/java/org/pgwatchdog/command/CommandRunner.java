@@ -166,6 +166,14 @@ public final class CommandRunner {
         words.addAll(command.arguments());
         var builder = new ProcessBuilder(words);
         builder.environment().keySet().removeAll(OF_THE_DAEMON);
+        // The user may have no access to root's home and working directory.
+        ProcessUser.switchedTo()
+                .ifPresent(user -> {
+                    builder.directory(new File("/"));
+                    builder.environment().put("HOME", user.home().toString());
+                    builder.environment().put("USER", user.name());
+                    builder.environment().put("LOGNAME", user.name());
+                });
         builder.environment().putAll(command.environment());
         builder.environment().put(MARK, mark);
         return builder.redirectInput(Redirect.from(new File("/dev/null")))

@@ -21,10 +21,10 @@ public enum Privilege {
         this.bit = bit;
     }
 
-    /// Whether this process has the privilege. True if that cannot be found out: the attempt will show it.
+    /// Whether this thread has the privilege. True if that cannot be found out: the attempt will show it.
     public boolean held() {
         try {
-            return Files.readAllLines(Path.of("/proc/self/status")).stream()
+            return Files.readAllLines(Path.of("/proc/thread-self/status")).stream()
                     .filter(line -> line.startsWith(EFFECTIVE))
                     .map(line -> line.substring(EFFECTIVE.length()).strip())
                     .mapToLong(digits -> Long.parseUnsignedLong(digits, 16))

@@ -1,75 +1,85 @@
 package org.pgwatchdog.daemon.service;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.command.Account;
 import org.pgwatchdog.command.CommandLine;
-import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.CommandRunner;
 
 /// The user as whom systemd runs the daemon of this host. Root reads every file, this user may not.
 public record ServiceUser(String name) {
+    /// The user in the packaged unit, who also owns the files of PostgreSQL's packages.
+    public static final ServiceUser PACKAGED = new ServiceUser("postgres");
+
+    /// Names the service's user where no systemd unit does. Set in `/etc/pgwatchdog/environment`, and in the container image.
+    public static final String VARIABLE = "PGWATCHDOG_USER";
+
     private static final Duration LIMIT = Duration.ofSeconds(5);
-    private static final Path SHELL = Path.of("/bin/sh");
 
-    /// Opens each file with the rights of user `$1`, and prints those that it cannot open, or their directory if that is closed
-    /// to it. Modes do not tell: there are groups and access control lists, too.
-    private static final String TRY =
-            """
-            user=$1
-            shift
-            look='for file; do
-                if [ ! -x "${file%/*}/" ]; then echo "${file%/*}"; elif ! (: <"$file"); then echo "$file"; fi
-            done 2>/dev/null'
-            if command -v setpriv >/dev/null; then
-                exec setpriv --reuid="$(id -u "$user")" --regid="$(id -g "$user")" --init-groups sh -c "$look" sh "$@"
-            fi
-            exec runuser -u "$user" -- sh -c "$look" sh "$@"
-            """;
-
-    /// The user in the unit of this host, with what the operator has changed in it. Empty if there is no such unit, or if this
-    /// process is not root's and so meets what the service meets, or cannot try it.
-    public static Optional<ServiceUser> ofThisHost() {
-        if (!isRoot()) {
-            return Optional.empty();
-        }
-        CommandOutcome shown =
-                run("systemctl show -p User pgwatchdog.service 2>/dev/null", List.of());
-        return shown.printed()
-                .lines()
-                .filter(line -> line.startsWith("User="))
-                .map(line -> line.substring("User=".length()).strip())
+    /// The user that [#VARIABLE] names.
+    public static Optional<ServiceUser> ofEnvironment() {
+        return Optional.ofNullable(System.getenv(VARIABLE))
                 .filter(name -> !name.isEmpty())
-                .findFirst()
                 .map(ServiceUser::new);
+    }
+
+    /// The user that [#VARIABLE] names, or else the one in the unit of this host, with what the operator has changed in it.
+    /// Empty if there is no such unit, or if this process is not root's and so meets what the service meets, or cannot try it.
+    public static Optional<ServiceUser> ofThisHost() {
+        return isRoot() ? ofEnvironment().or(ServiceUser::ofUnit) : Optional.empty();
+    }
+
+    private static Optional<ServiceUser> ofUnit() {
+        CommandLine show =
+                CommandLine.shell(
+                        "systemctl",
+                        "systemctl show -p LoadState -p User pgwatchdog.service 2>/dev/null");
+        List<String> shown = new CommandRunner().runQuietly(show, LIMIT).printed().lines().toList();
+        return shown.stream()
+                .filter(line -> line.startsWith("User=") && shown.contains("LoadState=loaded"))
+                .map(line -> line.substring("User=".length()).strip())
+                .findFirst()
+                .map(name -> new ServiceUser(name.isEmpty() ? "root" : name));
     }
 
     /// Whether this process may read every file, and may act as another user.
     public static boolean isRoot() {
-        return "root".equals(System.getProperty("user.name"));
+        return Account.isProcessRoot();
+    }
+
+    /// The account of this user; empty if the host has none.
+    public Optional<Account> account() {
+        return Account.named(name);
     }
 
     /// What is wrong with each of these existing files that the service cannot read, and how to mend it; empty if it can read
-    /// all of them.
+    /// all of them. No other thread may be at work, because the whole process switches to the user.
     public List<Unreadable> unreadable(List<Path> files) {
-        List<String> words = new ArrayList<>(List.of(name));
-        files.forEach(file -> words.add(file.toAbsolutePath().toString()));
-        return run(TRY, words) instanceof CommandOutcome.Exited(int code, String output)
-                        && code == 0
-                ? output.lines()
-                        .distinct()
-                        .map(file -> new Unreadable(Path.of(file), name))
-                        .toList()
-                : List.of();
+        Optional<Account> account = account();
+        try {
+            return account.isEmpty() ? List.of() : account.get().call(() -> closed(files));
+        } catch (IOException _) {
+            // Root cannot become another user here, as in some containers.
+            return List.of();
+        }
     }
 
-    private static CommandOutcome run(String script, List<String> words) {
-        List<String> arguments = new ArrayList<>(List.of("-c", script, "sh"));
-        arguments.addAll(words);
-        return new CommandRunner()
-                .runQuietly(new CommandLine("service user", SHELL, arguments), LIMIT);
+    /// Names the directory in place of a file if the directory is closed.
+    private List<Unreadable> closed(List<Path> files) {
+        return files.stream()
+                .map(Path::toAbsolutePath)
+                .filter(file -> !Files.isReadable(file))
+                .map(file ->
+                        Optional.ofNullable(file.getParent())
+                                .filter(directory -> !Files.isExecutable(directory))
+                                .orElse(file))
+                .distinct()
+                .map(file -> new Unreadable(file, name))
+                .toList();
     }
 
     /// A file or directory that is closed to the service.
@@ -81,7 +91,7 @@ public record ServiceUser(String name) {
 
         /// The command that mends it. Passwords must be closed to the group, so the group is no way.
         public String remedy() {
-            return "chown " + user + " " + file;
+            return "chown " + user + " " + ShellWord.of(file.toString());
         }
 
         @Override

@@ -31,7 +31,7 @@ class ServiceUserTest {
         List<ServiceUser.Unreadable> found = SERVICE.unreadable(List.of(open, closed));
 
         assertThat(found).containsExactly(new ServiceUser.Unreadable(closed, "nobody"));
-        assertThat(found.getFirst().remedy()).isEqualTo("chown nobody " + closed);
+        assertThat(found.getFirst().remedy()).isEqualTo("chown nobody '" + closed + "'");
     }
 
     @Test

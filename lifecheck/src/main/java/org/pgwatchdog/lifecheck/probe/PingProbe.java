@@ -30,7 +30,7 @@ public final class PingProbe {
     /// Under which the address that answers echoes is remembered; no TCP port.
     private static final int ECHO_PORT = 0;
 
-    /// The bit of `CAP_NET_RAW` in the capability masks of `/proc/self/status`.
+    /// The bit of `CAP_NET_RAW` in the capability masks of `/proc/thread-self/status`.
     private static final int CAP_NET_RAW = 13;
 
     private final Optional<String> command;
@@ -120,7 +120,7 @@ public final class PingProbe {
     /// little.
     static boolean maySendIcmp() {
         try {
-            for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
+            for (String line : Files.readAllLines(Path.of("/proc/thread-self/status"))) {
                 if (line.startsWith("CapEff:")) {
                     return new BigInteger(line.substring(7).strip(), 16).testBit(CAP_NET_RAW);
                 }
