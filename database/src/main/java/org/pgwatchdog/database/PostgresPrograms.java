@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.pgwatchdog.command.Account;
 import org.pgwatchdog.command.CommandLine;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.CommandRunner;
@@ -166,15 +167,15 @@ final class PostgresPrograms {
         if (name.equals("psql") || name.equals("pg_basebackup") || name.equals("pg_rewind")) {
             environment = Map.of("LC_ALL", "C", "PGOPTIONS", SESSION);
         }
-        if (!"root".equals(System.getProperty("user.name"))) {
+        if (!Account.isProcessRoot()) {
             return new CommandLine(name, program, arguments, environment);
         }
-        Path owned = Disk.nearest(data.path());
+        Account owner = owner();
         List<String> words =
                 new ArrayList<>(
                         List.of(
-                                "--reuid=" + Files.getAttribute(owned, "unix:uid"),
-                                "--regid=" + Files.getAttribute(owned, "unix:gid"),
+                                "--reuid=" + owner.uid(),
+                                "--regid=" + owner.gid(),
                                 "--init-groups",
                                 // The owner may not enter root's working directory and home.
                                 "/bin/sh",
@@ -183,5 +184,17 @@ final class PostgresPrograms {
                                 program.toString()));
         words.addAll(arguments);
         return new CommandLine(name, AS_USER, words, environment);
+    }
+
+    /// Never root: the data directory names the programs, and it may be a link that another user has made.
+    private Account owner() throws IOException {
+        Path owned = Disk.nearest(data.path());
+        return Account.owning(owned)
+                .filter(owner -> !owner.isRoot())
+                .orElseThrow(() ->
+                        new IOException(
+                                owned
+                                        + " must belong to the user of PostgreSQL, not to root or"
+                                        + " to an unknown user"));
     }
 }

@@ -204,11 +204,19 @@ state=$2
 shift 2
 case $action in
     start)
-        data=$(cd -P -- "$1" && pwd) || exit 0
-        # Not as root in a directory of somebody else.
-        if [ "$(id -u)" = 0 ] && [ "$(stat -c %u "$data")" != 0 ]; then
-            exec setpriv --reuid="$(stat -c %u "$data")" --regid="$(stat -c %g "$data")" --clear-groups \
-                /bin/sh "$0" start "$state" "$data"
+        case $0 in /*) script=$0 ;; *) script=$PWD/$0 ;; esac
+        case $state in /*) ;; *) state=$PWD/$state ;; esac
+        cd -P -- "$1" || exit 0
+        data=$PWD
+        # Root does nothing in this directory: its owner can place links in it, and may have made the path itself a link.
+        if [ "$(id -u)" = 0 ]; then
+            user=$(stat -c %u .) || exit 1
+            if [ "$user" = 0 ]; then
+                echo "$data belongs to root, so PostgreSQL cannot start in it"
+                exit 0
+            fi
+            exec setpriv --reuid="$user" --regid="$(id -g "$user" 2>/dev/null || echo 65534)" --clear-groups \
+                /bin/sh "$script" start "$state" "$data"
         fi
         choose_role && prepare_standby
         ;;

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,6 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.command.Account;
 import org.pgwatchdog.session.testing.PostgresServer;
 
 /// What `primary-fence.sh` does without a pgwatchdog.
@@ -33,6 +35,22 @@ class PrimaryFenceScriptTest {
     void makeDataDirectory() throws IOException {
         Files.writeString(data.resolve("PG_VERSION"), "15\n");
         list = ServerList.open(state);
+        if (Account.isProcessRoot()) {
+            Files.setAttribute(data, "unix:uid", Account.named("nobody").orElseThrow().uid());
+            Files.setAttribute(state, "unix:mode", 0755);
+        }
+    }
+
+    /// The owner of the directory above can make the path a link to a directory such as `/tmp`.
+    @Test
+    void rootDoesNothingInADirectoryOfRoot() throws Exception {
+        assumeTrue(Account.isProcessRoot(), "the script must run as root");
+        list.add(new DataDirectory(data), ServerList.Last.REPLACED);
+        Files.setAttribute(data, "unix:uid", 0);
+
+        beforeStart();
+
+        assertThat(new DataDirectory(data).isMarkedStandby()).isFalse();
     }
 
     @Test
@@ -191,6 +209,12 @@ class PrimaryFenceScriptTest {
         Path script = state.resolve(GuardProcess.SCRIPT);
         try (var text = GuardProcess.class.getResourceAsStream(GuardProcess.SCRIPT)) {
             Files.copy(text, script, StandardCopyOption.REPLACE_EXISTING);
+        }
+        // The script continues as the owner of the data directory, who owns these files on a host.
+        for (Path directory : List.of(state, data)) {
+            for (Path file : Disk.list(directory)) {
+                Files.setOwner(file, Files.getOwner(data));
+            }
         }
         List<String> words = new ArrayList<>(List.of("/bin/sh", script.toString(), "start"));
         words.addAll(List.of(state.toString(), data.toString()));
