@@ -1,7 +1,7 @@
 package org.pgwatchdog.daemon.service;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -19,8 +19,17 @@ public final class PostgresUnit {
     private static final List<String> DIRECTORIES =
             List.of("etc/systemd/system", "usr/lib/systemd/system", "lib/systemd/system");
 
+    /// A unit of the system. Users can choose the names of their own units, which are in `user.slice`.
     private static final Pattern GROUP =
-            Pattern.compile("/([^/\\s]*postgres[^/\\s]*\\.service)(?:/|\\s*$)", Pattern.MULTILINE);
+            Pattern.compile(
+                    "^[^:]*:[^:]*:(?!/user\\.slice/)\\S*?/(?!pgwatchdog)([^/\\s]*postgres[^/\\s]*\\.service)(?:/|\\s*$)",
+                    Pattern.MULTILINE);
+
+    /// The user postgres can name a Debian cluster, and the name becomes part of a file name and of commands for root.
+    private static final Pattern NAME = Pattern.compile("\\w[\\w:.@-]*");
+
+    /// A larger file is read only in part.
+    private static final int FILE_BYTES_MAX = 1 << 20;
 
     private final Path root;
     private final Path data;
@@ -36,16 +45,32 @@ public final class PostgresUnit {
     /// @param data the data directory as the server sees it
     public static Optional<String> of(Path root, Path data) {
         PostgresUnit search = new PostgresUnit(root, data);
-        return search.ofProcess().or(search::ofDebian).or(search::ofRedHat);
+        return search.ofProcess()
+                .or(search::ofDebian)
+                .or(search::ofRedHat)
+                .filter(NAME.asMatchPredicate());
     }
 
     private Optional<String> ofProcess() {
         return read(data.toString().substring(1) + "/postmaster.pid")
                 .flatMap(text -> text.lines().findFirst())
-                .flatMap(pid -> read("proc/" + pid.strip() + "/cgroup"))
+                .map(String::strip)
+                .filter(pid -> pid.matches("[0-9]{1,10}") && worksInData(pid))
+                .flatMap(pid -> read("proc/" + pid + "/cgroup"))
                 .map(GROUP::matcher)
                 .filter(Matcher::find)
                 .map(found -> found.group(1));
+    }
+
+    /// `postmaster.pid` may be out of date, or name a process of another service.
+    private boolean worksInData(String pid) {
+        try {
+            return Files.isSameFile(
+                    root.resolve("proc/" + pid + "/cwd"),
+                    root.resolve(data.toString().substring(1)));
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     private Optional<String> ofDebian() {
@@ -91,9 +116,12 @@ public final class PostgresUnit {
     }
 
     private Optional<String> read(String file) {
-        try {
-            return Optional.of(Files.readString(root.resolve(file), StandardCharsets.ISO_8859_1));
-        } catch (IOException | UncheckedIOException _) {
+        if (!Files.isRegularFile(root.resolve(file))) {
+            return Optional.empty();
+        }
+        try (InputStream in = Files.newInputStream(root.resolve(file))) {
+            return Optional.of(new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.UTF_8));
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

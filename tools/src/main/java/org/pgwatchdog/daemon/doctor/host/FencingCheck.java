@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.CommandLine;
 import org.pgwatchdog.command.CommandOutcome;
@@ -20,13 +21,20 @@ import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.placement.LocalServers;
 import org.pgwatchdog.daemon.service.FenceDropIn;
 import org.pgwatchdog.daemon.service.PostgresUnit;
+import org.pgwatchdog.daemon.service.ShellWord;
 import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.PrimaryFence;
 
 /// `primary-fencing`: the PostgreSQL of this host can be kept from accepting writes beside a new primary.
-record FencingCheck(WatchdogSettings settings) {
+///
+/// @param root the directory of the host's files, `/` for this host
+record FencingCheck(WatchdogSettings settings, Path root) {
     private static final Duration LIMIT = Duration.ofSeconds(3);
-    private static final Path ROOT = Path.of("/");
+    private static final String REPAIR = "pgwatchdog setup, then systemctl daemon-reload";
+
+    FencingCheck(WatchdogSettings settings) {
+        this(settings, Path.of("/"));
+    }
 
     List<CheckFinding> look() {
         List<PrimaryFence.Server> servers = LocalServers.of(settings);
@@ -97,43 +105,83 @@ record FencingCheck(WatchdogSettings settings) {
     }
 
     private Optional<CheckFinding> dropIn(String name, PrimaryFence.Server server) {
-        Optional<String> unit = PostgresUnit.of(ROOT, server.dataDirectory());
-        Optional<CommandOutcome> shown = unit.map(FencingCheck::commandsBeforeStart);
-        if (shown.filter(text -> text.printed().contains(FenceDropIn.SCRIPT)).isPresent()) {
-            return Optional.empty();
+        Path data = server.dataDirectory();
+        Optional<String> unit = PostgresUnit.of(root, data);
+        if (unit.isEmpty()) {
+            return unfenced(
+                    name + "what starts PostgreSQL",
+                    "run " + FenceDropIn.SCRIPT + " before each start (docs/safety.md)");
         }
-        // On a host without D-Bus systemd answers only root, and the file has to do.
-        if (shown.filter(text -> text instanceof CommandOutcome.Exited && !text.succeeded())
-                        .isPresent()
-                && Files.exists(ROOT.resolve(FenceDropIn.fileOf(unit.orElseThrow())))) {
-            return Optional.empty();
-        }
-        if (shown.filter(CommandOutcome.TimedOut.class::isInstance).isPresent()) {
-            return Optional.of(
-                    warn(
-                            name
-                                    + "systemd did not say in time whether "
-                                    + unit.orElseThrow()
-                                    + " asks pgwatchdog before a start",
-                            "run pgwatchdog doctor again"));
-        }
-        return Optional.of(
-                warn(
-                        name
-                                + unit.orElse("what starts PostgreSQL")
-                                + " does not ask pgwatchdog before a start: after a crash of the host a replaced"
-                                + " primary accepts writes until pgwatchdog runs",
-                        unit.isPresent()
-                                ? "pgwatchdog setup, then systemctl daemon-reload"
-                                : "run "
-                                        + FenceDropIn.SCRIPT
-                                        + " before each start (docs/safety.md)"));
+        FenceDropIn wanted = new FenceDropIn(unit.get(), stateDirectory(), data);
+        Path file = root.resolve(wanted.file());
+        boolean isWritten = Files.exists(file);
+        return (isWritten ? faultOf(name, wanted, file) : Optional.<CheckFinding>empty())
+                .or(() -> loaded(name + unit.get(), commandsBeforeStart(unit.get()), isWritten));
     }
 
-    /// As systemd knows them; a drop-in that it has not read does nothing.
+    /// The service creates the usual directory at its first start. Until then, the settings name the socket's directory.
+    private Path stateDirectory() {
+        Path usual = Path.of(StandardFiles.STATE_DIRECTORY);
+        Path state = settings.control().stateDirectory();
+        return state.equals(settings.control().directory()) && !Files.exists(usual) ? usual : state;
+    }
+
+    private static Optional<CheckFinding> faultOf(String name, FenceDropIn wanted, Path file) {
+        try {
+            return wanted.faultOf(Files.readString(file))
+                    .map(fault ->
+                            fail(
+                                    name
+                                            + file
+                                            + " does not keep a replaced primary from starting: "
+                                            + fault,
+                                    REPAIR));
+        } catch (IOException e) {
+            return Optional.of(warn(name + file + " cannot be read: " + e, "chmod 644 " + file));
+        }
+    }
+
+    /// Judges what systemd has read; a drop-in that it has not read does nothing.
+    ///
+    /// @param unit begins the text of a finding
+    /// @param isWritten whether the drop-in of `setup` exists
+    static Optional<CheckFinding> loaded(String unit, CommandOutcome shown, boolean isWritten) {
+        if (shown instanceof CommandOutcome.TimedOut) {
+            return Optional.of(
+                    warn(
+                            unit
+                                    + " may not ask pgwatchdog before a start: systemd did not say in time",
+                            "run pgwatchdog doctor again"));
+        }
+        // On a host without D-Bus systemd answers only root, and the file has to do.
+        if (isWritten && shown instanceof CommandOutcome.Exited && !shown.succeeded()) {
+            return Optional.empty();
+        }
+        if (!shown.printed().contains(FenceDropIn.SCRIPT)) {
+            return unfenced(unit, REPAIR);
+        }
+        return shown.printed().lines().anyMatch("NeedDaemonReload=yes"::equals)
+                ? Optional.of(
+                        warn(
+                                unit + " has been changed, but systemd still uses the old settings",
+                                "systemctl daemon-reload"))
+                : Optional.empty();
+    }
+
+    private static Optional<CheckFinding> unfenced(String starter, String remedy) {
+        return Optional.of(
+                warn(
+                        starter
+                                + " does not ask pgwatchdog before a start: after a crash of the host a replaced"
+                                + " primary accepts writes until pgwatchdog runs",
+                        remedy));
+    }
+
     private static CommandOutcome commandsBeforeStart(String unit) {
         CommandLine show =
-                CommandLine.shell("systemctl", "systemctl show -p ExecStartPre '" + unit + "'");
+                CommandLine.shell(
+                        "systemctl",
+                        "systemctl show -p ExecStartPre -p NeedDaemonReload " + ShellWord.of(unit));
         return new CommandRunner().runQuietly(show, LIMIT);
     }
 }

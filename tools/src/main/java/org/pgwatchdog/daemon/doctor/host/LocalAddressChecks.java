@@ -12,6 +12,7 @@ import java.util.List;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.VipMethod;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
+import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.daemon.wiring.AwsWiring;
 import org.pgwatchdog.vip.CommandTemplate;
 import org.pgwatchdog.vip.DeviceNames;
@@ -53,6 +54,7 @@ record LocalAddressChecks(NodeSubject subject) {
 
     List<CheckFinding> privileges() {
         var findings = new ArrayList<CheckFinding>();
+        ServiceUserCheck.finding(subject.settings(), ServiceUser.isRoot()).ifPresent(findings::add);
         if (isNeeded() || commandNeedsRights()) {
             if (!Privilege.CHANGE_ADDRESSES.held()) {
                 findings.add(
@@ -72,7 +74,7 @@ record LocalAddressChecks(NodeSubject subject) {
             }
             return okIfNone(findings, "CAP_NET_ADMIN, CAP_NET_RAW");
         }
-        return ok("none is needed").alone();
+        return okIfNone(findings, "none is needed");
     }
 
     private String remedy(Privilege missing) {

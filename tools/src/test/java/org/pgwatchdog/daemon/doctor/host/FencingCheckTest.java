@@ -11,8 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.Result;
+import org.pgwatchdog.daemon.service.FenceDropIn;
 
 class FencingCheckTest {
     @TempDir Path directory;
@@ -59,8 +61,47 @@ class FencingCheckTest {
         assertThat(found.text()).contains("does not ask pgwatchdog before a start");
     }
 
+    @Test
+    void aDropInThatSplitsThePathIsAFailure() throws Exception {
+        write("PG_VERSION", "15\n");
+        Path cluster = Files.createDirectories(directory.resolve("etc/postgresql/15/main"));
+        Files.writeString(cluster.resolve("postgresql.conf"), "data_directory = '" + data() + "'");
+        Path dropIn = directory.resolve(FenceDropIn.fileOf("postgresql@15-main.service"));
+        Files.createDirectories(dropIn.getParent());
+        Files.writeString(
+                dropIn,
+                "[Service]\nExecStartPre=/bin/sh -c '[ ! -e %1$s ] || exec /bin/sh %1$s start %2$s %3$s'\n"
+                        .formatted(FenceDropIn.script(), "/var/lib/pgwatchdog", data()));
+
+        CheckFinding found = look("127.0.0.1");
+
+        assertThat(found.result()).isEqualTo(Result.FAIL);
+        assertThat(found.text()).contains(dropIn + " does not keep", "as two arguments");
+        assertThat(found.remedy()).startsWith("pgwatchdog setup");
+    }
+
+    @Test
+    void aDropInThatSystemdHasNotReadAgainIsAWarning() {
+        String shown = "ExecStartPre={ argv[]=/bin/sh primary-fence.sh }\nNeedDaemonReload=";
+
+        assertThat(FencingCheck.loaded("unit", new CommandOutcome.Exited(0, shown + "no"), true))
+                .isEmpty();
+        assertThat(FencingCheck.loaded("unit", new CommandOutcome.Exited(0, shown + "yes"), true))
+                .map(CheckFinding::remedy)
+                .contains("systemctl daemon-reload");
+    }
+
+    @Test
+    void fencingByRootIsAWarning() throws Exception {
+        assertThat(ServiceUserCheck.finding(settings("127.0.0.1"), true))
+                .map(CheckFinding::result)
+                .contains(Result.WARN);
+        assertThat(ServiceUserCheck.finding(settings("127.0.0.1"), false)).isEmpty();
+        assertThat(ServiceUserCheck.finding(settings("192.0.2.1"), true)).isEmpty();
+    }
+
     private Path data() {
-        return directory.resolve("data");
+        return directory.resolve("the data");
     }
 
     private void write(String file, String text) throws IOException {
@@ -69,6 +110,12 @@ class FencingCheckTest {
     }
 
     private CheckFinding look(String backend) throws Exception {
+        List<CheckFinding> findings = new FencingCheck(settings(backend), directory).look();
+        assertThat(findings).hasSize(1);
+        return findings.getFirst();
+    }
+
+    private WatchdogSettings settings(String backend) throws Exception {
         Path file =
                 Files.writeString(
                         directory.resolve("pgpool.conf"),
@@ -86,11 +133,7 @@ class FencingCheckTest {
         return switch (WatchdogSettings.load(List.of(file), OptionalInt.of(0))) {
             case SettingsResult.Invalid(var problems) ->
                     throw new IllegalStateException(problems.toString());
-            case SettingsResult.Loaded(var settings, _) -> {
-                List<CheckFinding> findings = new FencingCheck(settings).look();
-                assertThat(findings).hasSize(1);
-                yield findings.getFirst();
-            }
+            case SettingsResult.Loaded(var settings, _) -> settings;
         };
     }
 }
