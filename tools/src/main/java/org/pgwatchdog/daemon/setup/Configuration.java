@@ -81,7 +81,7 @@ record Configuration(
         return presentOwn(poolFile, ownFile);
     }
 
-    private static Path presentOwn(Path poolFile, Path ownFile) {
+    static Path presentOwn(Path poolFile, Path ownFile) {
         Path beside = poolFile.resolveSibling(ownFile.getFileName());
         return !Files.exists(ownFile) && Files.exists(beside) ? beside : ownFile;
     }

@@ -11,8 +11,11 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.pgwatchdog.command.Account;
 
 /// A file that gets new content.
 final class FileChange {
@@ -20,10 +23,17 @@ final class FileChange {
     private final byte[] content;
     private final Access access;
     private final boolean isPools;
+    private final Optional<Account> writer;
 
     /// @param access who may read a new file; an existing file keeps its owner and mode
     /// @param isPools whether the file is pgpool's own, which is backed up first
     FileChange(Path file, byte[] content, Access access, boolean isPools) {
+        this(file, content, access, isPools, Optional.empty());
+    }
+
+    private FileChange(
+            Path file, byte[] content, Access access, boolean isPools, Optional<Account> writer) {
+        this.writer = writer;
         this.file = file;
         this.content = content.clone();
         this.access = access;
@@ -76,13 +86,60 @@ final class FileChange {
         return content.clone();
     }
 
+    /// The same change, made with the privileges of this user. The first user that is given counts.
+    FileChange by(Optional<Account> user) {
+        return new FileChange(file, content, access, isPools, writer.or(() -> user));
+    }
+
     /// Whether the file already has this content.
     boolean isDone() throws IOException {
-        return Files.exists(file) && Arrays.equals(Files.readAllBytes(file), content);
+        return Delegates.as(
+                writer,
+                () -> Files.exists(file) && Arrays.equals(Files.readAllBytes(file), content));
+    }
+
+    /// Refuses a change that its user may not make, so that `setup` does not stop half way.
+    void requirePermission() throws IOException, SetupRefusal {
+        if (writer.isEmpty()) {
+            return;
+        }
+        Optional<Path> closed = writer.get().call(this::unwritable);
+        if (closed.isPresent()) {
+            String user = writer.get().name();
+            throw new SetupRefusal(
+                    "user "
+                            + user
+                            + " has no permission to write "
+                            + closed.get()
+                            + ". setup does not change "
+                            + file
+                            + " as root, because "
+                            + user
+                            + " can influence which file that is. Make the change by hand, or, if"
+                            + " it is the right file, give it to that user");
+        }
+    }
+
+    private Optional<Path> unwritable() throws IOException {
+        Path nearest = file.toAbsolutePath();
+        while (!Files.exists(nearest)) {
+            nearest = Objects.requireNonNull(nearest.getParent());
+        }
+        Optional<Path> backups =
+                isPools && Files.exists(file)
+                        ? Optional.ofNullable(backedUp().getParent())
+                        : Optional.empty();
+        return Stream.concat(Stream.of(nearest), backups.stream())
+                .filter(path -> !Files.isWritable(path))
+                .findFirst();
     }
 
     /// Writes the file. Returns the path of the backup, if one was made.
     Optional<Path> write() throws IOException {
+        return Delegates.as(writer, this::writeAsThisUser);
+    }
+
+    private Optional<Path> writeAsThisUser() throws IOException {
         try {
             Optional<Path> copy =
                     isPools && Files.exists(file) ? Optional.of(copyOf()) : Optional.empty();
@@ -102,14 +159,22 @@ final class FileChange {
                             + " cannot be written: "
                             + Optional.ofNullable(failed.getReason())
                                     .orElse(failed.getClass().getSimpleName())
-                            + "; setup needs the rights of root",
+                            + writer.map(user -> "; setup writes it as user " + user.name())
+                                    .orElse("; setup needs the rights of root"),
                     failed);
         }
     }
 
     private Path copyOf() throws IOException {
+        Path named = backedUp();
         return Files.copy(
-                file, copy(file, copiesOf(file).size() + 1), StandardCopyOption.COPY_ATTRIBUTES);
+                file, copy(named, copiesOf(named).size() + 1), StandardCopyOption.COPY_ATTRIBUTES);
+    }
+
+    /// The file beside which the backup is made: the target of a link if the link's own directory cannot be written.
+    private Path backedUp() throws IOException {
+        Path absolute = file.toAbsolutePath();
+        return Files.isWritable(absolute.getParent()) ? absolute : file.toRealPath();
     }
 
     /// The copies of `file` that earlier changes have left, the oldest first.
@@ -136,9 +201,16 @@ final class FileChange {
                 PosixFileAttributes theirs = Files.readAttributes(other, PosixFileAttributes.class);
                 PosixFileAttributeView ours =
                         Files.getFileAttributeView(file, PosixFileAttributeView.class);
-                ours.setOwner(theirs.owner());
-                ours.setGroup(theirs.group());
-                ours.setPermissions(theirs.permissions());
+                try {
+                    ours.setGroup(theirs.group());
+                    ours.setPermissions(theirs.permissions());
+                    ours.setOwner(theirs.owner());
+                } catch (FileSystemException refused) {
+                    // Only root can give a file away. The writer keeps it, and can read it.
+                    if (writer.isEmpty()) {
+                        throw refused;
+                    }
+                }
             }
         }
     }

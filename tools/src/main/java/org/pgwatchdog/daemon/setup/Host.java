@@ -11,6 +11,7 @@ import java.util.Optional;
 ///
 /// @param name the host's name
 /// @param pools the pgpools that run here, except those in containers
+/// @param ignoredPools a note for each process that is named like pgpool, but that any user could have started
 /// @param services the names of the units that start a pgpool, without `.service`
 /// @param networks the addresses of this host, including loopback
 /// @param program the path of `pgwatchdog`, for pgpool's commands
@@ -20,6 +21,7 @@ import java.util.Optional;
 record Host(
         String name,
         List<Pool> pools,
+        List<String> ignoredPools,
         List<String> services,
         List<Network> networks,
         String program,

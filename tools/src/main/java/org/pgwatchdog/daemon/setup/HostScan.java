@@ -10,12 +10,20 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pgwatchdog.bridge.conf.StandardFiles;
+import org.pgwatchdog.command.Account;
+import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.daemon.setup.Host.Network;
 import org.pgwatchdog.daemon.setup.Host.Pool;
 
@@ -24,25 +32,65 @@ final class HostScan {
     private static final List<String> UNIT_DIRECTORIES =
             List.of("etc/systemd/system", "usr/lib/systemd/system", "lib/systemd/system");
 
-    private static final Pattern UNIT = Pattern.compile("/([^/\\s]+)\\.service\\s*$");
+    /// A unit of the system. Users can choose the names of their own units, which are in `user.slice`.
+    private static final Pattern UNIT =
+            Pattern.compile("^[^:]*:[^:]*:(?!/user\\.slice/)\\S*/([\\w:.@-]+)\\.service\\s*$");
 
+    /// The real, effective, saved and file system user IDs of a process, if they are all the same.
+    private static final Pattern SAME_IDS = Pattern.compile("Uid:(\\s+\\d+)\\1{3}\\s*");
+
+    private final SetupRequest request;
     private final Path root;
 
-    /// @param root the directory of the host's files, `/` for this host
-    HostScan(Path root) {
-        this.root = root;
+    HostScan(SetupRequest request) {
+        this.request = request;
+        this.root = request.root();
     }
 
     Host look() throws IOException {
+        Set<String> known = knownUsers();
+        Map<Boolean, List<Pool>> trusted =
+                pools().stream()
+                        .collect(
+                                Collectors.partitioningBy(pool ->
+                                        pool.service().isPresent() || known.contains(pool.user())));
         return new Host(
                 firstLine("proc/sys/kernel/hostname").orElse("localhost"),
-                pools(),
+                Objects.requireNonNull(trusted.get(true)),
+                Objects.requireNonNull(trusted.get(false)).stream()
+                        .map(HostScan::whyIgnored)
+                        .distinct()
+                        .toList(),
                 services(),
                 networks(),
                 program(),
                 firstLine("proc/1/comm").orElse("systemd").equals("systemd"),
                 Files.exists(root.resolve("dev/net/tun")),
                 isOnEc2());
+    }
+
+    /// The users whose pgpool counts even if no unit has started it. Every user can give a process that name, and the service
+    /// will run as the user of the process.
+    private Set<String> knownUsers() throws IOException {
+        Set<String> users = new HashSet<>(List.of("root", System.getProperty("user.name")));
+        users.add(ServiceUser.PACKAGED.name());
+        ServiceUser.ofThisHost().ifPresent(user -> users.add(user.name()));
+        Optional<Path> named = request.poolConf().or(() -> StandardFiles.pgpoolConf(root));
+        if (named.filter(Files::exists).isPresent()) {
+            users.add(Files.getOwner(named.get()).getName());
+        }
+        return users;
+    }
+
+    private static String whyIgnored(Pool pool) {
+        return "a process of user "
+                + pool.user()
+                + " is named pgpool, but no systemd unit has started it, so it is ignored. If it is this"
+                + " host's Pgpool-II, run setup again with "
+                + ServiceUser.VARIABLE
+                + "="
+                + pool.user()
+                + " in the environment";
     }
 
     /// By the vendor, or on the older instances, which run on Xen, by the version: `4.11.amazon`.
@@ -66,7 +114,7 @@ final class HostScan {
                                         .split("\0"));
                 // Child processes are named "pgpool: ...".
                 boolean isPool = words.getFirst().matches("(.*/)?pgpool");
-                if (isPool && mounts(process).equals(ownMounts)) {
+                if (isPool && !isDisguised(process) && mounts(process).equals(ownMounts)) {
                     pools.add(
                             new Pool(
                                     conf(process, words),
@@ -78,6 +126,20 @@ final class HostScan {
             }
         }
         return pools;
+    }
+
+    /// Whether another program only has the name. A set-user-ID program could otherwise pose as a pgpool of root.
+    private static boolean isDisguised(Path process) throws IOException {
+        Path program = process.resolve("exe");
+        boolean isOtherProgram =
+                Account.isProcessRoot()
+                        && Files.isSymbolicLink(program)
+                        && !Files.readSymbolicLink(program).toString().matches(".*/pgpool[^/]*");
+        return isOtherProgram
+                || FileChange.read(process.resolve("status"))
+                        .lines()
+                        .anyMatch(line ->
+                                line.startsWith("Uid:") && !SAME_IDS.matcher(line).matches());
     }
 
     /// The mount namespace of a process; a container has its own.

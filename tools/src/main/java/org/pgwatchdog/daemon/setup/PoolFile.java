@@ -4,11 +4,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.pgwatchdog.bridge.conf.StandardFiles;
+import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.daemon.setup.Host.Pool;
 
 /// Finds the pgpool.conf of this host.
 final class PoolFile {
+    /// The user of pgpool can choose the arguments of its processes, and must not have root edit an unrelated file that way.
+    private static final Pattern USUAL_NAME = Pattern.compile("\\P{Cc}*/pgpool[\\w.-]*\\.conf");
+
     private PoolFile() {}
 
     /// The pgpool.conf given by the option, or else that of the running pgpool, or else the one at a usual path.
@@ -24,7 +29,16 @@ final class PoolFile {
                             + String.join(", ", running.stream().map(Path::toString).toList())
                             + "; say by -f FILE which is meant");
         }
-        Optional<Path> found = running.stream().findFirst().or(() -> named(request.root()));
+        Optional<Path> named = named(request.root());
+        Optional<Path> found = running.stream().findFirst().or(() -> named);
+        if (found.isPresent()
+                && !found.equals(named)
+                && !USUAL_NAME.matcher(found.get().toString()).matches()) {
+            throw new SetupRefusal(
+                    "the configuration of pgpool seems to be "
+                            + CommandOutcome.printable(found.get().toString())
+                            + ", which is an unusual name; if that is right, confirm it by -f FILE");
+        }
         return existing(
                 found.orElseThrow(() ->
                         new SetupRefusal(

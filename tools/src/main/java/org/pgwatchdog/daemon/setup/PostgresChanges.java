@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.Account;
 import org.pgwatchdog.daemon.replication.ReplicationWiring;
 import org.pgwatchdog.daemon.service.PostgresUnit;
 import org.pgwatchdog.daemon.wiring.UserFiles;
@@ -50,8 +51,23 @@ final class PostgresChanges {
                     "no PostgreSQL was checked: no backend with a backend_data_directory<N> is on this host");
         }
         for (Map.Entry<Integer, LocalServer> server : servers.entrySet()) {
-            look(server.getKey(), server.getValue());
+            lookAsOwner(server.getKey(), server.getValue());
         }
+    }
+
+    /// The server names its configuration files and its programs, so root has no part in the look or in the changes.
+    private void lookAsOwner(int backend, LocalServer server) throws SetupRefusal, IOException {
+        Optional<Account> owner = Delegates.ofThisHost().forServer(server.data().path());
+        int firstFile = files.size();
+        int firstAction = actions.size();
+        Delegates.as(
+                owner,
+                () -> {
+                    look(backend, server);
+                    return server;
+                });
+        files.subList(firstFile, files.size()).replaceAll(change -> change.by(owner));
+        actions.subList(firstAction, actions.size()).replaceAll(action -> action.by(owner));
     }
 
     List<String> report() {

@@ -1,24 +1,25 @@
 package org.pgwatchdog.daemon.setup;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.TreeMap;
+import org.pgwatchdog.command.Account;
 import org.pgwatchdog.database.DataDirectory;
+import org.pgwatchdog.database.DebianCluster;
 
 /// Finds the data directories that the packages of PostgreSQL have made on this host.
 final class PostgresScan {
-    private static final Pattern DEBIAN =
-            Pattern.compile("^\\s*data_directory\\s*=?\\s*'([^']+)'", Pattern.MULTILINE);
-
     /// A server that runs.
     ///
     /// @param data its data directory, as the host sees it
@@ -28,34 +29,71 @@ final class PostgresScan {
 
     /// @param root the directory of the host's files, `/` for this host
     static List<Server> running(Path root) throws IOException {
-        Set<Path> directories = new TreeSet<>();
-        for (Path file : find(root.resolve("etc/postgresql"), "postgresql.conf")) {
-            DEBIAN.matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
-                    .results()
-                    .forEach(found -> directories.add(Path.of(found.group(1))));
+        Delegates delegates = Delegates.ofThisHost();
+        Map<Path, Server> servers = new TreeMap<>();
+        Path debian = root.resolve("etc/postgresql");
+        Path redHat = root.resolve("var/lib/pgsql");
+        for (Path place : List.of(debian, redHat)) {
+            Optional<Account> user = delegates.forServer(place);
+            Account.Work<List<Path>, IOException> search =
+                    place.equals(debian) ? () -> ofDebian(place) : () -> ofRedHat(root, place);
+            for (Path data : Delegates.as(user, search)) {
+                Path onDisk = root.resolve(Path.of("/").relativize(data));
+                Optional<Account> owner = delegates.forServer(onDisk);
+                // One user's file must not make setup act as another user.
+                if (user.isEmpty() || user.equals(owner)) {
+                    Delegates.as(owner, () -> port(onDisk))
+                            .ifPresent(port -> servers.put(data, new Server(data, port)));
+                }
+            }
         }
-        for (Path file : find(root.resolve("var/lib/pgsql"), "postmaster.pid")) {
-            directories.add(
-                    Path.of("/")
-                            .resolve(root.relativize(Objects.requireNonNull(file.getParent()))));
-        }
-        List<Server> servers = new ArrayList<>();
-        for (Path data : directories) {
-            new DataDirectory(root.resolve(Path.of("/").relativize(data)))
-                    .port()
-                    .ifPresent(port -> servers.add(new Server(data, port)));
-        }
-        return servers;
+        return List.copyOf(servers.values());
     }
 
+    private static List<Path> ofDebian(Path place) throws IOException {
+        List<Path> directories = new ArrayList<>();
+        for (Path file : find(place, "postgresql.conf")) {
+            DebianCluster.dataDirectoryIn(file).ifPresent(directories::add);
+        }
+        return directories;
+    }
+
+    /// A control character in a name could add lines to the files that `setup` writes.
+    private static List<Path> ofRedHat(Path root, Path place) throws IOException {
+        return find(place, "postmaster.pid").stream()
+                .map(file -> root.relativize(Objects.requireNonNull(file.getParent())))
+                .map(Path.of("/")::resolve)
+                .filter(data -> data.toString().matches("\\P{Cc}*"))
+                .toList();
+    }
+
+    private static OptionalInt port(Path data) throws IOException {
+        return Files.isRegularFile(data.resolve("postmaster.pid"))
+                ? new DataDirectory(data).port()
+                : OptionalInt.empty();
+    }
+
+    /// Leaves out directories that this user may not read, such as `lost+found`.
     private static List<Path> find(Path directory, String name) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> found = Files.find(directory, 3, (file, _) -> file.endsWith(name))) {
-            return found.toList();
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
+        List<Path> found = new ArrayList<>();
+        Files.walkFileTree(
+                directory,
+                Set.of(),
+                3,
+                new SimpleFileVisitor<>() {
+                    @Override
+                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                        if (file.endsWith(name)) {
+                            found.add(file);
+                        }
+                        return FileVisitResult.CONTINUE;
+                    }
+
+                    @Override
+                    public FileVisitResult visitFileFailed(Path file, IOException unreadable) {
+                        return FileVisitResult.CONTINUE;
+                    }
+                });
+        return found;
     }
 }

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.bridge.conf.StandardFiles;
+import org.pgwatchdog.daemon.service.ServiceUser;
+import org.pgwatchdog.daemon.service.ShellWord;
 
 /// Configures the packaged service if pgpool.conf is not at the usual path, or if pgpool runs as another user than
 /// usual.
@@ -15,9 +17,6 @@ import org.pgwatchdog.bridge.conf.StandardFiles;
 /// @param poolsOwn the one that pgpool reads; another one if the daemon needs a translation
 /// @param user the user who runs pgpool; the daemon must run as the same one
 record ServiceFiles(SetupRequest request, Path poolFile, Path poolsOwn, String user) {
-    /// The user in the packaged unit.
-    static final String PACKAGED_USER = "postgres";
-
     private static final String POOL_FILE = StandardFiles.PGPOOL_CONF_VARIABLE + "=";
 
     private static final String POOLS_OWN_FILE = StandardFiles.OWN_CONF_VARIABLE + "=";
@@ -39,17 +38,17 @@ record ServiceFiles(SetupRequest request, Path poolFile, Path poolsOwn, String u
                 lines.removeIf(
                         line -> line.startsWith(POOL_FILE) || line.startsWith(POOLS_OWN_FILE));
         if (!isUsual) {
-            lines.add(POOL_FILE + request.inHost(poolFile));
+            lines.add(POOL_FILE + ShellWord.of(request.inHost(poolFile)));
         }
         if (!poolsOwn.equals(poolFile) && !usual.equals(Optional.of(poolsOwn))) {
-            lines.add(POOLS_OWN_FILE + request.inHost(poolsOwn));
+            lines.add(POOLS_OWN_FILE + ShellWord.of(request.inHost(poolsOwn)));
         }
         String text = String.join("\n", lines) + "\n";
         if ((isNamed || !isUsual)
                 && !(Files.exists(environment) && Files.readString(environment).equals(text))) {
             changes.add(open(environment, text));
         }
-        if (!user.equals(PACKAGED_USER)) {
+        if (!user.equals(ServiceUser.PACKAGED.name())) {
             String service = "[Service]\nUser=" + user + "\nGroup=\n";
             String socket = "[Socket]\nSocketUser=" + user + "\nSocketGroup=\n";
             for (var unit :

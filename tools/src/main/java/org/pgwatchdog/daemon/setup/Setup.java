@@ -14,6 +14,7 @@ import org.pgwatchdog.bridge.conf.NeededFiles;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.Account;
 import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.daemon.setup.FileChange.Access;
 import org.pgwatchdog.daemon.setup.Host.Pool;
@@ -31,13 +32,16 @@ public final class Setup {
     private final List<String> report = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private final List<FileChange> files = new ArrayList<>();
+    private final Optional<Account> reader;
     private boolean poolIsReady;
 
-    private Setup(SetupRequest request, Host host) throws SetupRefusal, IOException {
+    /// @param reader the user as whom the plan is made; empty if the process has not switched
+    private Setup(SetupRequest request, Host host, Path poolFile, Optional<Account> reader)
+            throws SetupRefusal, IOException {
+        this.reader = reader;
         this.request = request;
         this.host = host;
         this.directory = request.root().resolve("etc/pgwatchdog");
-        Path poolFile = PoolFile.find(request, host);
         this.pool = PoolFile.runningWith(poolFile, request, host);
         this.conf = Configuration.read(poolFile, directory.resolve("pgwatchdog.conf"));
         this.key = new SetupKey(conf, request);
@@ -49,7 +53,28 @@ public final class Setup {
     /// @throws SetupRefusal if the operator must provide missing information, or if the resulting configuration would
     /// be invalid
     public static SetupPlan plan(SetupRequest request) throws SetupRefusal, IOException {
-        return new Setup(request, new HostScan(request.root()).look()).plan();
+        Host host = new HostScan(request).look();
+        Path poolFile = PoolFile.find(request, host);
+        if (!host.startsServices()) {
+            // In a container the daemon runs as this command does.
+            return new Setup(request, host, poolFile, Optional.empty()).plan();
+        }
+        ServiceUser service = serviceUser(PoolFile.runningWith(poolFile, request, host));
+        Delegates delegates = Delegates.of(service);
+        Path ownFile = request.root().resolve(StandardFiles.OWN_FILE);
+        Optional<Account> reader =
+                delegates.canInfluence(
+                                List.of(poolFile, Configuration.presentOwn(poolFile, ownFile)))
+                        ? service.account().filter(account -> !account.isRoot())
+                        : Optional.empty();
+        return Delegates.as(reader, () -> new Setup(request, host, poolFile, reader).plan())
+                .delegatedTo(delegates);
+    }
+
+    private static ServiceUser serviceUser(Optional<Pool> pool) {
+        return pool.map(running -> new ServiceUser(running.user()))
+                .or(ServiceUser::ofThisHost)
+                .orElse(ServiceUser.PACKAGED);
     }
 
     private SetupPlan plan() throws SetupRefusal, IOException {
@@ -119,13 +144,14 @@ public final class Setup {
         PostgresChanges postgres =
                 new PostgresChanges(result.settings(), request, conf.poolFile(), roles);
         report.addAll(postgres.report());
-        files.addAll(postgres.files());
+        postgres.files().forEach(change -> files.add(namedByConfiguration(change)));
         if (!result.settings().replication().managed()
                 && needsPromotion(result.settings().bridge())) {
             notes.add(
                     "there is no failover_command: when the primary fails, pgwatchdog promotes no standby. That is"
                             + " right only if another tool does; with --manage-replication pgwatchdog does it itself");
         }
+        notes.addAll(host.ignoredPools());
         notes.forEach(note -> report.add("note: " + note));
         result.warnings().forEach(warning -> report.add("warning: " + warning));
         key.warning().ifPresent(warning -> report.add("warning: " + warning));
@@ -137,8 +163,18 @@ public final class Setup {
             }
         }
         List<SetupPlan.Action> actions = new ArrayList<>(postgres.actions());
+        actions.replaceAll(action -> action.by(reader));
         actions.add(key::announcement);
         return new SetupPlan(report, due, actions, next(postgres, result.settings()));
+    }
+
+    /// If the configuration is not root's alone, root writes no file that it names, except pgpool's files at their usual place.
+    private FileChange namedByConfiguration(FileChange change) {
+        boolean isUsual =
+                Stream.of("pool_passwd", "pool_hba.conf")
+                        .map(conf.poolFile()::resolveSibling)
+                        .anyMatch(change.file()::equals);
+        return isUsual ? change : change.by(reader);
     }
 
     private void fence(List<FileChange> units) throws IOException {
@@ -167,11 +203,7 @@ public final class Setup {
         List<Path> needed =
                 new ArrayList<>(NeededFiles.of(List.of(conf.readFile(), conf.ownFile())));
         settings.bridge().pcpPassfile().filter(Files::exists).ifPresent(needed::add);
-        ServiceUser service =
-                pool.map(running -> new ServiceUser(running.user()))
-                        .or(ServiceUser::ofThisHost)
-                        .orElseGet(() -> new ServiceUser(ServiceFiles.PACKAGED_USER));
-        List<ServiceUser.Unreadable> closed = service.unreadable(needed);
+        List<ServiceUser.Unreadable> closed = serviceUser(pool).unreadable(needed);
         if (!closed.isEmpty()) {
             throw new SetupRefusal(closed);
         }
@@ -327,7 +359,7 @@ public final class Setup {
     }
 
     private String user() {
-        return pool.map(Pool::user).orElse(ServiceFiles.PACKAGED_USER);
+        return pool.map(Pool::user).orElse(ServiceUser.PACKAGED.name());
     }
 
     private static String shown(Pool pool) {

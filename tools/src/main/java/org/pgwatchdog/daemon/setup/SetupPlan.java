@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.command.Account;
 
 /// The findings of `setup` and the files that it will write. Nothing is written before [#write].
 ///
@@ -17,6 +18,21 @@ public record SetupPlan(
         ///
         /// @return a line that says what was done; may be empty
         String run() throws IOException;
+
+        /// The same action, done with the privileges of this user.
+        default Action by(Optional<Account> user) {
+            return () -> Delegates.as(user, this::run);
+        }
+    }
+
+    /// The same plan, in which root writes no file whose path another user can redirect.
+    SetupPlan delegatedTo(Delegates delegates) throws IOException, SetupRefusal {
+        List<FileChange> delegated = new ArrayList<>();
+        for (FileChange change : files) {
+            delegated.add(change.by(delegates.forLocation(change.file())));
+            delegated.getLast().requirePermission();
+        }
+        return new SetupPlan(report, delegated, actions, next);
     }
 
     /// Writes all files, then does the rest.
