@@ -27,7 +27,7 @@ make_image() {
     cat >"$work/config.json" <<END
 {"created":"$created","architecture":"$architecture","os":"linux",
  "config":{"Entrypoint":["/usr/bin/pgwatchdog"],"Cmd":["run"],"StopSignal":"SIGTERM",
-  "Env":["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"],
+  "Env":["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin","PGWATCHDOG_USER=root"],
   "Volumes":{"/var/lib/pgwatchdog":{}},
   "Labels":{"org.opencontainers.image.title":"pgwatchdog","org.opencontainers.image.version":"$version"}},
  "rootfs":{"type":"layers","diff_ids":["sha256:$diff"]},

@@ -11,12 +11,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /// The client side of the control socket: sends one request and reads its answer. A client that follows the event
 /// history then reads one line per event. Not thread-safe.
 public final class ControlClient implements AutoCloseable {
     /// Maximum length of an answer line that the client accepts, in characters. The status of 128 nodes is far shorter.
     public static final int ANSWER_LENGTH_MAX = 4 << 20;
+
+    /// A control character other than tab and newline, as it is or as JSON escapes it; or any other escape sequence.
+    private static final Pattern ESCAPE_OR_CONTROL =
+            Pattern.compile(
+                    "[\\p{Cc}&&[^\\t]]|\\\\(?:[bfr]|u00(?i:0[0-8b-f]|[189][0-9a-f]|7f)|(?<harmless>.))");
 
     private final Path socket;
     private final SocketChannel channel;
@@ -143,12 +149,19 @@ public final class ControlClient implements AutoCloseable {
         return count >= 0;
     }
 
+    /// Root may be reading the answer on a terminal, which takes control characters as commands.
+    private static String printable(String json) {
+        return ESCAPE_OR_CONTROL
+                .matcher(json)
+                .replaceAll(found -> found.group("harmless") == null ? "?" : "$0");
+    }
+
     private Optional<String> takeLine() {
         for (int index = received.position(); index < received.limit(); index++) {
             if (received.get(index) == '\n') {
                 byte[] line = new byte[index - received.position()];
                 received.get(line).get();
-                return Optional.of(new String(line, StandardCharsets.UTF_8));
+                return Optional.of(printable(new String(line, StandardCharsets.UTF_8)));
             }
         }
         return Optional.empty();

@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.cli;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +13,8 @@ import org.pgwatchdog.bridge.conf.NeededFiles;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.Account;
+import org.pgwatchdog.daemon.service.ConfigurationTrust;
 import org.pgwatchdog.daemon.service.ServiceUser;
 import picocli.CommandLine.Option;
 
@@ -77,13 +80,43 @@ final class ConfigFiles {
     }
 
     private List<ServiceUser.Unreadable> closedToService(List<Path> wanted) {
-        List<Path> service = StandardFiles.find();
-        boolean isService =
-                files().stream()
-                        .allMatch(file -> service.stream().anyMatch(one -> isSame(file, one)));
-        return isService && !wanted.isEmpty()
+        return areOfService() && !wanted.isEmpty()
                 ? ServiceUser.ofThisHost().map(user -> user.unreadable(wanted)).orElse(List.of())
                 : List.of();
+    }
+
+    private boolean areOfService() {
+        List<Path> service = StandardFiles.find();
+        return files().stream()
+                .allMatch(file -> service.stream().anyMatch(one -> isSame(file, one)));
+    }
+
+    /// If root has typed the command, continues as the service's user for the rest of the process. A command calls this before
+    /// it runs what the configuration names or works in a data directory, and reads the configuration afterwards.
+    ///
+    /// With files that are not the service's, root stays root unless the service's user or postgres can influence them.
+    void leaveRoot() throws IOException {
+        if (!ServiceUser.isRoot() || files().isEmpty()) {
+            return;
+        }
+        Optional<ServiceUser> service = ServiceUser.ofThisHost();
+        if (service.isPresent() && (areOfService() || ServiceUser.ofEnvironment().isPresent())) {
+            String name = service.get().name();
+            service.get()
+                    .account()
+                    .orElseThrow(
+                            () -> new IOException("the service's user " + name + " does not exist"))
+                    .become();
+            return;
+        }
+        for (ServiceUser user :
+                List.of(service.orElse(ServiceUser.PACKAGED), ServiceUser.PACKAGED)) {
+            Optional<Account> account = user.account().filter(one -> !one.isRoot());
+            if (account.isPresent() && ConfigurationTrust.isOpenTo(account.get(), files())) {
+                account.get().become();
+                return;
+            }
+        }
     }
 
     WatchdogSettings settings() throws BadConfiguration {

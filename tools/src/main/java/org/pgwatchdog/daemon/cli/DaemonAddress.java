@@ -54,7 +54,9 @@ final class DaemonAddress {
         return !config.files().isEmpty();
     }
 
-    WatchdogSettings settings() throws BadConfiguration {
+    /// The settings for a command that acts on them or passes their secrets on, so root leaves first ([ConfigFiles#leaveRoot]).
+    WatchdogSettings settings() throws BadConfiguration, IOException {
+        config.leaveRoot();
         return config.settings();
     }
 

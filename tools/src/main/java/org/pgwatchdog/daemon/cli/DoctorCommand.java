@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.ConfProblem;
 import org.pgwatchdog.bridge.conf.SettingsResult;
@@ -40,7 +41,7 @@ import picocli.CommandLine.Spec;
             "Takes less than 10 s. Checks files, programs, rights, ports, peers, the local pgpool, and with"
                     + " an AWS method the metadata, credentials, rights, routes, addresses and names.",
             "Changes nothing, unless --fix is given. A running daemon makes the checks itself, with its"
-                    + " own rights; else run this as the daemon's user. Run it on every node.",
+                    + " own rights; else run this as root, who switches to the daemon's user for the checks. Run it on every node.",
             "Each finding is ok, warn, FAIL or skipped, with the remedy below it. The column CODE is for"
                     + " findings about AWS: the exit code that pgwatchdog route, eip, dns or az would have"
                     + " (5 to 11 and 99; for a warning 100 more)."
@@ -73,10 +74,10 @@ final class DoctorCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         long start = System.nanoTime();
-        NodeSubject subject = subject();
+        WatchdogSettings settings = subject().settings();
         Report report;
         try (var _ = Terminal.waiting("checking")) {
-            report = examine(subject);
+            report = examine(settings);
         }
         var out = Objects.requireNonNull(spec).commandLine().getOut();
         out.println(
@@ -87,12 +88,12 @@ final class DoctorCommand implements Callable<Integer> {
 
     /// Runs the checks in the daemon, if one is running, because the commands of a failover run with its rights and
     /// view of the files. Otherwise runs them here.
-    private Report examine(NodeSubject subject) throws InterruptedException {
-        WatchdogSettings settings = subject.settings();
+    private Report examine(WatchdogSettings settings)
+            throws InterruptedException, IOException, BadConfiguration {
         LocalDaemon daemon = LocalDaemon.of(settings);
         var request =
                 new ControlRequest.Doctor(Examination.absolute(config.files()), fix, timeLeft());
-        CheckFinding from;
+        Supplier<CheckFinding> from;
         try {
             ControlAnswer answer = ControlClient.exchange(daemon.socket(), request);
             if (answer.done()) {
@@ -103,29 +104,44 @@ final class DoctorCommand implements Callable<Integer> {
                                         .of(EXAMINER));
             }
             from =
-                    CheckFinding.skipped(
-                            "checked by this command and not by the running daemon: "
-                                    + answer.text());
+                    () ->
+                            CheckFinding.skipped(
+                                    "checked by this command and not by the running daemon: "
+                                            + answer.text());
         } catch (IOException failed) {
-            from = notByDaemon(failed, daemon);
+            LocalDaemon.State state = daemon.stateAfter(failed);
+            from = () -> notByDaemon(failed, state);
         }
-        var doctor = new Doctor(subject, InstantSource.system(), timeLeft());
-        Report report = new Report(doctor.examine(fix));
-        for (ServiceUser.Unreadable file : config.closedPassfile(settings)) {
+        return examineHere(settings).after(from.get().of(EXAMINER));
+    }
+
+    /// Root makes the checks as the service's user, because they run what the configuration and the data directory name.
+    private Report examineHere(WatchdogSettings settings)
+            throws InterruptedException, IOException, BadConfiguration {
+        List<ServiceUser.Unreadable> passfiles = config.closedPassfile(settings);
+        List<ServiceUser.Unreadable> needed = config.closedToService();
+        Report report = new Report(List.of());
+        if (needed.isEmpty()) {
+            config.leaveRoot();
+            report =
+                    new Report(
+                            new Doctor(subject(), InstantSource.system(), timeLeft()).examine(fix));
+        }
+        for (ServiceUser.Unreadable file : passfiles) {
             report = report.after(CheckFinding.fail(file.problem(), file.remedy()).of("pcp"));
         }
-        for (ServiceUser.Unreadable file : config.closedToService()) {
+        for (ServiceUser.Unreadable file : needed) {
             report =
                     report.after(
                             CheckFinding.fail(file.problem(), file.remedy()).of("configuration"));
         }
-        return report.after(from.of(EXAMINER));
+        return report;
     }
 
     /// Why the daemon has not made the checks.
-    private static CheckFinding notByDaemon(IOException failed, LocalDaemon daemon) {
+    private static CheckFinding notByDaemon(IOException failed, LocalDaemon.State state) {
         String here = "checked as user " + System.getProperty("user.name") + ", because ";
-        return switch (daemon.stateAfter(failed)) {
+        return switch (state) {
             case ABSENT ->
                     CheckFinding.skipped(
                             here

@@ -39,7 +39,10 @@ final class Terminal {
 
     private static Thread say(PrintStream terminal, String what) {
         long begin = System.nanoTime();
-        return Thread.ofVirtual()
+        // A carrier of virtual threads that starts now would lack the capabilities that
+        // Account.become keeps.
+        return Thread.ofPlatform()
+                .daemon()
                 .name("waiting")
                 .start(() -> {
                     long seconds = 0;

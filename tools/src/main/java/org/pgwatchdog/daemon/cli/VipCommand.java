@@ -71,6 +71,12 @@ final class VipCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        // Still as root, who can ask a daemon of any user.
+        RunningDaemon daemon =
+                action == Action.status
+                        ? new RunningDaemon(Optional.empty())
+                        : RunningDaemon.of(config.settings());
+        config.leaveRoot();
         WatchdogSettings settings = config.settings();
         VipWiring wiring = VipAccess.of(settings);
         boolean aws = settings.vip().methods().stream().anyMatch(VipMethod::isAws);
@@ -82,11 +88,11 @@ final class VipCommand implements Callable<Integer> {
         var limit = settings.vip().commandTimeout().multipliedBy(COMMANDS);
         return switch (Objects.requireNonNull(action)) {
             case up -> {
-                RunningDaemon.of(settings).mayRaise(force);
+                daemon.mayRaise(force);
                 yield VipAccess.report(spec, raised(wiring.vip(), limit));
             }
             case down -> {
-                RunningDaemon.of(settings).mayDrop(force);
+                daemon.mayDrop(force);
                 Optional<Duration> stays = stays(settings);
                 yield stays.isPresent() && !force
                         ? VipAccess.say(
