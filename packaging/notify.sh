@@ -199,7 +199,10 @@ notify_is_daemons() {
     LC_ALL=C ls -ldn -- "$notify_socket" "$notify_box" 2>/dev/null | {
         read -r notify_word _ notify_owner _ && read -r notify_mode _ notify_value _ || exit 1
         case "$notify_word $notify_mode" in
-            s??????---*\ drwx???---*) [ "$notify_owner" = "$notify_value" ] ;;
+            s??????---*\ drwx???---*)
+                # Root does not write into the directory of another user, who could replace it by a link.
+                [ "$notify_owner" = "$notify_value" ] && { [ "$notify_owner" = 0 ] || ! [ -O / ]; }
+                ;;
             *) exit 1 ;;
         esac
     }

@@ -62,7 +62,7 @@ is_set_for_pgwatchdog() {
 # moved aside by now, but not our translation of an old one; and the usual places.
 list_pool_files() {
     cat /etc/pgwatchdog/environment /etc/pgwatchdog/environment.rpmsave 2>/dev/null |
-        sed -n 's/^PGPOOL_\(OWN_\)*CONF=//p' | grep -v '^/etc/pgwatchdog/' || :
+        sed -n 's/^PGPOOL_\(OWN_\)*CONF=//p' | sed "s/^'\(.*\)'\$/\1/" | grep -v '^/etc/pgwatchdog/' || :
     printf '%s\n' /etc/pgpool2/pgpool.conf /etc/pgpool-II/pgpool.conf /usr/local/etc/pgpool.conf
 }
 
@@ -75,6 +75,8 @@ say_how_to_go_back() {
         # The newest copy from before pgwatchdog; later ones may be set for it, too.
         # shellcheck disable=SC2012
         before=$(ls -t "$conf".before-pgwatchdog* 2>/dev/null | while read -r copy; do
+            # The name becomes part of a command for root, and pgpool's user may be able to create files here.
+            case ${copy#"$conf".before-pgwatchdog} in *[!.0-9]*) continue ;; esac
             is_set_for_pgwatchdog "$copy" || { echo "$copy" && break; }
         done)
         # Its login for pgpool's tools.

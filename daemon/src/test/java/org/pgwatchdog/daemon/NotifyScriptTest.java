@@ -301,6 +301,16 @@ class NotifyScriptTest {
     }
 
     @Test
+    void rootDoesNotWriteIntoTheBoxOfADaemonOfAnotherUser() throws Exception {
+        assumeTrue(isRoot(), "only root can give directories away");
+        Files.setAttribute(path, "unix:uid", 65_534);
+        Files.setAttribute(socket, "unix:uid", 65_534);
+
+        assertThat(run(telling())).isEqualTo(NotifyShell.LEFT_TO_JAVA);
+        assertThat(asked).isEmpty();
+    }
+
+    @Test
     void userWhoMayNotWriteToTheBoxLeavesItToJava() throws Exception {
         assumeTrue(isRoot(), "only root can become another user");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Whether this process is stopped for a restart. Signals do not tell; the service manager does, by creating a file
+/// Whether this process is stopped for a restart. Signals do not tell; the service manager does, by creating a file or an empty directory
 /// before it sends SIGTERM (`ExecStop` of the shipped unit).
 ///
 /// @param file from [#VARIABLE]; empty if there is no such service manager
