@@ -18,6 +18,7 @@ final class KeyPrompt {
     /// Reads one line: on a terminal without echo, otherwise from standard input.
     ///
     /// @return empty at the end of the input
+    @SuppressWarnings("SystemConsoleNull") // Since Java 25 it is null again without a terminal.
     static Optional<String> read(String prompt, PrintWriter err) throws IOException {
         Console console = System.console();
         if (console != null && console.isTerminal()) {
