@@ -389,7 +389,7 @@ public final class Daemon {
     /// asks for a worker thread, so that the core notices a lack of threads before a failover does.
     public CompletableFuture<?> pulse() {
         boolean _ = Task.tryRun("pulse", 1, () -> {});
-        return CompletableFuture.allOf(stack.snapshot(), bridge.pulse());
+        return stack.snapshot().thenCombine(bridge.pulse(), (snapshot, _) -> snapshot);
     }
 
     /// Sets the listener that is called when an orderly stop begins. It replaces the previous one.
