@@ -169,10 +169,7 @@ public final class Daemon {
                         clock,
                         this::offer,
                         bridge::serverDied,
-                        id ->
-                                bridge.replication()
-                                        .filter(managed -> !managed.wasToldToPromote(id))
-                                        .isPresent());
+                        this::isMistakenPromotion);
         bridge.onPrimarySilent(databases::primarySilent);
         this.stack = stackFor(options, controlHandler);
         this.watches =
@@ -255,6 +252,13 @@ public final class Daemon {
                 loops.operators(),
                 new InetSocketAddress(at.host(), at.port()),
                 () -> lease.get().isPresent() && escalation.isServing());
+    }
+
+    /// With `manage_replication`, only pgwatchdog promotes a server.
+    private boolean isMistakenPromotion(int backend) {
+        return bridge.replication()
+                .filter(managed -> !managed.wasToldToPromote(backend))
+                .isPresent();
     }
 
     private NodeReports reportsOf(RunOptions options) {

@@ -57,13 +57,7 @@ final class HouseRulesTest {
                 .filteredOn(file -> VIRTUAL_THREAD.matcher(Checkout.read(file)).find())
                 .map(file -> String.valueOf(file.getFileName()))
                 .containsExactlyInAnyOrder(
-                        "Task.java",
-                        "LimitedCall.java",
-                        "Contacts.java",
-                        "InstanceMetadata.java",
-                        "PeerDialer.java",
-                        "PeerRpc.java",
-                        "Names.java");
+                        "Task.java", "LimitedCall.java", "Contacts.java", "InstanceMetadata.java");
     }
 
     /// The test of the test: it sees the code at all.

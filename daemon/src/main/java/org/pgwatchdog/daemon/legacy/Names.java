@@ -8,6 +8,7 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.daemon.peer.PeerMesh;
 import org.pgwatchdog.session.HostNames;
 
@@ -26,7 +27,7 @@ final class Names {
             found.accept(NetUtil.createInetAddressFromIpAddressString(host));
             return;
         }
-        Thread.ofVirtual().name("resolve " + host).start(() -> lookUp(host, found, unknown));
+        Task.run("resolve " + host, () -> lookUp(host, found, unknown));
     }
 
     private void lookUp(String host, Consumer<InetAddress> found, Runnable unknown) {

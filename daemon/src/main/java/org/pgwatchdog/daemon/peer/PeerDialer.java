@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
@@ -83,9 +84,9 @@ final class PeerDialer {
     ///
     /// @param then is told the outcome, on the event loop
     void dial(NodeAddress peer, Consumer<Outcome> then) {
-        Thread.ofVirtual()
-                .name("resolve " + peer.host())
-                .start(() -> {
+        Task.run(
+                "resolve " + peer.host(),
+                () -> {
                     try {
                         List<InetAddress> addresses =
                                 ServerAddresses.inOrder(

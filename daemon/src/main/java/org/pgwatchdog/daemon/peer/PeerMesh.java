@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// One event loop owns every connection and all state here; the public methods may be called from any
 /// thread and only queue. What they are told to do for one peer happens in that order. Nothing here
-/// ever blocks the loop: names are resolved on virtual threads.
+/// ever blocks the loop: names are resolved on worker threads.
 ///
 /// Each connection fails alone: whatever one peer sends or leaves unread closes that connection only.
 public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerConnection.Owner {

@@ -11,6 +11,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.wire.peer.HistoryPackets;
 import org.pgwatchdog.wire.peer.OrderPackets;
@@ -128,9 +129,9 @@ final class PeerRpc {
             return;
         }
         answering.merge(peer, 1, Integer::sum);
-        Thread.ofVirtual()
-                .name("answer for " + peer)
-                .start(() -> {
+        Task.run(
+                "answer for " + peer,
+                () -> {
                     CompletableFuture<byte[]> answer = new CompletableFuture<>();
                     try {
                         answer.complete(answers.apply(peer, question.payload()));
