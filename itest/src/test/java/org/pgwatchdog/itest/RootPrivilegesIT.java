@@ -98,7 +98,8 @@ class RootPrivilegesIT {
                         .formatted(DATA));
         type("setup --edit-postgresql");
         assertThat(type("doctor")).contains("checked as user postgres");
-        assertThat(root("cat /tmp/users")).isEqualTo("postgres\npostgres");
+        // One call by setup, and one by each of doctor's checks replication and roles.
+        assertThat(root("cat /tmp/users")).isEqualTo("postgres\npostgres\npostgres");
 
         // The path now leads to a directory of root, in which postgres has placed the same files.
         postgres(
