@@ -2,6 +2,7 @@ package org.pgwatchdog.replication;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,12 @@ public final class Prerequisites {
     private static final int KEEP_MB_MIN = 256;
 
     private static final int SEGMENT_MB = 16;
+
+    /// The longest idle time before the first TCP keepalive, in seconds, that is accepted without a recommendation.
+    private static final int KEEPALIVE_IDLE_MAX = 300;
+
+    private static final Path KERNEL_KEEPALIVE_IDLE =
+            Path.of("/proc/sys/net/ipv4/tcp_keepalive_time");
 
     private final ReplicationPlan plan;
     private final int backend;
@@ -160,6 +167,29 @@ public final class Prerequisites {
                                     + String.join(", ", others)));
         }
         return lacks;
+    }
+
+    /// Settings that replication does not require, but without which a cluster can refuse clients after a failure.
+    public List<Lack> recommendations() throws IOException {
+        // Over a Unix-domain socket, SHOW and the column "setting" always report zero for this parameter.
+        long idle =
+                Long.parseLong(
+                        ask("SELECT reset_val FROM pg_settings WHERE name = 'tcp_keepalives_idle'")
+                                .getLast()
+                                .getFirst());
+        if (idle == 0) {
+            idle = Long.parseLong(Files.readAllLines(KERNEL_KEEPALIVE_IDLE).getFirst().strip());
+        }
+        if (idle <= KEEPALIVE_IDLE_MAX) {
+            return List.of();
+        }
+        return List.of(
+                new Lack(
+                        Place.SETTING,
+                        "tcp_keepalives_idle = 30",
+                        "otherwise the connections of a failed host count toward max_connections for hours"),
+                new Lack(Place.SETTING, "tcp_keepalives_interval = 10", "see tcp_keepalives_idle"),
+                new Lack(Place.SETTING, "tcp_keepalives_count = 3", "see tcp_keepalives_idle"));
     }
 
     private List<Lack> ofSettings() {

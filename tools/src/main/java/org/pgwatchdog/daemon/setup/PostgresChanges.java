@@ -157,10 +157,7 @@ final class PostgresChanges {
                             + request.primary().orElseThrow()
                             + ": name this host with --primary, or stop it and empty its directory");
         }
-        List<Prerequisites.Lack> lacks =
-                passwords.lacks(needs, request.primary().isPresent()).stream()
-                        .filter(lack -> !copied || lack.place() != Prerequisites.Place.ROLE)
-                        .toList();
+        List<Prerequisites.Lack> lacks = lacks(needs, copied);
         report.add(name + (lacks.isEmpty() ? " lacks nothing" : " lacks:"));
         lacks.forEach(lack ->
                 report.add(
@@ -207,6 +204,18 @@ final class PostgresChanges {
                             unit -> restarts.add(unit.replace(".service", "")),
                             () -> report.add("  restart it before pgwatchdog starts"));
         }
+    }
+
+    /// Recommended settings are included only if they will be written, so that their absence never blocks `setup`.
+    private List<Prerequisites.Lack> lacks(Prerequisites needs, boolean copied)
+            throws IOException, SetupRefusal {
+        List<Prerequisites.Lack> lacks =
+                new ArrayList<>(passwords.lacks(needs, request.primary().isPresent()));
+        lacks.removeIf(lack -> copied && lack.place() == Prerequisites.Place.ROLE);
+        if (request.editsPostgres() && !request.updatesRoles()) {
+            lacks.addAll(needs.recommendations());
+        }
+        return lacks;
     }
 
     private void orderCopy(LocalServer server) {

@@ -87,6 +87,7 @@ record ReplicationCheck(WatchdogSettings settings, LocalDaemon daemon) {
                                                         ? ", on the primary's host"
                                                         : "")));
             }
+            recommendation(name, needs.recommendations()).ifPresent(findings::add);
             List<Integer> others =
                     plan.members().stream()
                             .map(ReplicationPlan.Member::backend)
@@ -117,6 +118,18 @@ record ReplicationCheck(WatchdogSettings settings, LocalDaemon daemon) {
                             "start it, and let the owner of its files in: 'local all postgres peer' in pg_hba.conf"));
         }
         return findings;
+    }
+
+    private static Optional<CheckFinding> recommendation(
+            String name, List<Prerequisites.Lack> lacks) {
+        String lines =
+                lacks.stream().map(Prerequisites.Lack::line).collect(Collectors.joining(", "));
+        return lacks.stream()
+                .findFirst()
+                .map(first ->
+                        warn(
+                                name + " should have " + lines + " (" + first.reason() + ")",
+                                "pgwatchdog setup --edit-postgresql"));
     }
 
     private static Optional<CheckFinding> login(
