@@ -71,6 +71,9 @@ public final class PrimaryPermits {
     /// Until when a database that is to be the primary again may take to become it.
     private MonotonicTime resumesUntil = MonotonicTime.ZERO;
 
+    /// Until when a former holder may still have a permit that is no longer renewed.
+    private MonotonicTime withdrawnUntil = MonotonicTime.ZERO;
+
     /// Since when no node reports a primary.
     private MonotonicTime vacantSince = MonotonicTime.NEVER;
 
@@ -150,7 +153,8 @@ public final class PrimaryPermits {
 
     private void chooseHolder(boolean asked) {
         boolean resuming = replaced == NONE && cluster.now().isBefore(resumesUntil);
-        if (holder != NONE && (resuming || (holder != replaced && mayWrite(holder)))) {
+        if (isWithdrawing()
+                || (holder != NONE && (resuming || (holder != replaced && mayWrite(holder))))) {
             return;
         }
         int primary = primary();
@@ -168,6 +172,26 @@ public final class PrimaryPermits {
         } else if (holder != NONE && isOver(holder)) {
             holder = NONE;
         }
+        if (asked && latest != null && isInTheWayOf(latest)) {
+            holder = NONE;
+            withdrawnUntil = cluster.lease().ends();
+        }
+    }
+
+    /// Whether the holder keeps this running primary from writing, although it is neither running as a primary itself nor the
+    /// cluster's primary. Its host does not report it as held back if it has become an ordinary standby without a failover.
+    private boolean isInTheWayOf(PrimaryRole role) {
+        return isLimited()
+                && replaced == NONE
+                && holder != NONE
+                && holder != primary()
+                && !isPrimarySomewhere(holder)
+                && mayTakeOver(role);
+    }
+
+    private boolean isWithdrawing() {
+        return !withdrawnUntil.equals(MonotonicTime.ZERO)
+                && !cluster.rules().isPermitOver(cluster.now(), withdrawnUntil);
     }
 
     /// Whether another database was last known to run as a primary, and may have a permit of an earlier leader.
@@ -504,7 +528,7 @@ public final class PrimaryPermits {
                                         && !isPermitOver(node.id())
                                         && !isGuardOf(node, backend));
         boolean another = holder != NONE && holder != backend && !isOver(holder);
-        return !awaited && !another;
+        return !awaited && !another && !isWithdrawing();
     }
 
     /// Until when the host of a database has been permitted to let it write, at the latest. No later permit includes one that is

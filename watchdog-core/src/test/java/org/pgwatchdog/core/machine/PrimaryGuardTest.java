@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.pgwatchdog.core.SoloNode.has;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.Configs;
@@ -16,9 +18,12 @@ import org.pgwatchdog.core.message.GuardedDatabases;
 import org.pgwatchdog.core.message.NodeInfo;
 import org.pgwatchdog.core.message.PeerExtension;
 import org.pgwatchdog.core.message.PeerMessage;
+import org.pgwatchdog.core.message.PeerMessageType;
 import org.pgwatchdog.core.message.PrimaryPermit;
 import org.pgwatchdog.core.message.PrimaryRole;
 import org.pgwatchdog.core.message.Standing;
+import org.pgwatchdog.core.model.BackendState;
+import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.QuorumStatus;
 import org.pgwatchdog.core.model.WatchdogState;
@@ -111,6 +116,54 @@ final class PrimaryGuardTest {
 
         assertThat(permits).isNotEmpty();
         assertThat(permits).allMatch(permit -> permit.ending().isEmpty());
+    }
+
+    /// Backend 1 was restarted as an ordinary standby while the cluster had no primary, so its host does not report it as held.
+    @Test
+    void aHolderThatHasBecomeAStandbyMakesWayAfterItsPermitHasEnded() {
+        GuardedDatabases standby = new GuardedDatabases(List.of(1), List.of(), List.of());
+        SoloNode leader =
+                SoloNode.leaderOf(
+                        Configs.leased(0, 3, 9),
+                        List.of(
+                                Configs.leasedInfo(
+                                        1, WatchdogState.STANDBY, Configs.promised(1, 0)),
+                                Configs.leasedInfo(
+                                        2, WatchdogState.STANDBY, Configs.promised(1, 0))));
+        leader.happen(
+                new Event.BackendsReported(
+                        new BackendStatuses(
+                                List.of(BackendState.UP, BackendState.DOWN, BackendState.UP), -1),
+                        List.of()));
+        GuardedDatabases first = new GuardedDatabases(List.of(1), PRIMARY, List.of());
+        GuardedDatabases waiting = new GuardedDatabases(List.of(2), List.of(), List.of());
+        assertThat(allowedDuring(leader, 12, first, waiting)).containsOnly(1);
+
+        GuardedDatabases promoted =
+                new GuardedDatabases(List.of(2), List.of(new PrimaryRole(2, 5)), List.of());
+
+        assertThat(allowedDuring(leader, 2, standby, promoted)).doesNotContain(2);
+        assertThat(allowedDuring(leader, 8, standby, promoted)).containsOnly(2);
+    }
+
+    /// The backends that the leader permits while nodes 1 and 2 answer this many beacons.
+    private static List<Integer> allowedDuring(
+            SoloNode leader, int beacons, GuardedDatabases... databases) {
+        List<Effect> effects = new ArrayList<>();
+        for (int beacon = 0; beacon < beacons; beacon++) {
+            for (int id = 1; id <= databases.length; id++) {
+                effects.addAll(
+                        leader.hearInfo(
+                                leader.idOf(id, PeerMessageType.IAM_COORDINATOR),
+                                guarding(id, WatchdogState.STANDBY, databases[id - 1])));
+            }
+            effects.addAll(leader.pass(Duration.ofMillis(500)));
+        }
+        return effects.stream()
+                .flatMap(effect ->
+                        Stream.concat(permitFor(1, effect).stream(), permitFor(2, effect).stream()))
+                .flatMap(permit -> permit.allowed().stream())
+                .toList();
     }
 
     private static NodeInfo guarding(int id, WatchdogState state, GuardedDatabases databases) {
