@@ -8,11 +8,16 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /// A port on loopback that behaves as a test wants: greets with a byte, accepts and says nothing, or
 /// takes no more connections and lets SYN packets disappear, as a host without a way does.
 public final class Listener implements AutoCloseable {
     private final ServerSocket server;
+
+    /// The first eight bytes of each connection.
+    final List<byte[]> requests = new CopyOnWriteArrayList<>();
+
     private final List<Socket> fillers = new ArrayList<>();
 
     private Listener(ServerSocket server) {
@@ -69,7 +74,7 @@ public final class Listener implements AutoCloseable {
     private void greetAll(String answer) {
         while (!server.isClosed()) {
             try (Socket client = server.accept()) {
-                client.getInputStream().readNBytes(8);
+                requests.add(client.getInputStream().readNBytes(8));
                 client.getOutputStream()
                         .write(answer.getBytes(java.nio.charset.StandardCharsets.US_ASCII));
             } catch (IOException e) {

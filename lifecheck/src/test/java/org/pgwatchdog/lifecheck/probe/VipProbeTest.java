@@ -3,7 +3,9 @@ package org.pgwatchdog.lifecheck.probe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +28,24 @@ class VipProbeTest {
                 assertThat(took).isPositive().isLessThan(LATE);
                 assertThat(by).isEqualTo("127.0.0.1");
             }
+        }
+    }
+
+    /// Pgpool-II logs each request for TLS that it accepts and that no handshake follows.
+    @Test
+    void aPoolWithTlsIsAskedForItOnlyOnce() throws IOException {
+        VipProbe patient = new VipProbe(LATE);
+        try (Listener accepting = Listener.greeting("S");
+                Listener declining = Listener.greeting("N")) {
+            for (Listener pool : List.of(accepting, declining, declining)) {
+                assertThat(patient.ask("127.0.0.1", pool.port()))
+                        .isInstanceOf(VipSight.Answered.class);
+            }
+
+            assertThat(accepting.requests).containsExactly(GreetingProbe.SSL_REQUEST);
+            assertThat(declining.requests)
+                    .hasSize(2)
+                    .allMatch(request -> ByteBuffer.wrap(request).getInt(4) == 80877104);
         }
     }
 
