@@ -3,6 +3,7 @@ package org.pgwatchdog.lifecheck.probe;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import org.pgwatchdog.core.model.NodeAddress;
@@ -42,6 +43,19 @@ public final class GreetingProbe {
         return ask(host, port, false);
     }
 
+    /// Whether the pgpool at this port has no free process. It then leaves a connection unanswered, or, with
+    /// `reserved_connections`, answers with an error.
+    public boolean isFull(String host, int port) {
+        try (Socket socket = ServerAddresses.connect(host, port, limit)) {
+            socket.setSoTimeout((int) Math.max(1, limit.toMillis()));
+            return greet(socket) == 'E';
+        } catch (SocketTimeoutException _) {
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     /// Fails only if the host of `node` refuses connections to its pgpool's port; everything else counts as an answer.
     /// A pgpool whose processes all wait for databases does not accept connections, but its host does not refuse them
     /// either.
@@ -79,7 +93,7 @@ public final class GreetingProbe {
     /// Sends the question on an open connection.
     ///
     /// @return the first byte of the answer; -1 if the connection was closed
-    static int greet(Socket socket) throws IOException {
+    private static int greet(Socket socket) throws IOException {
         socket.getOutputStream().write(SSL_REQUEST);
         return socket.getInputStream().read();
     }

@@ -205,7 +205,8 @@ final class HostFaults {
 
     /// A pgpool beside the daemon, which leaves it alone.
     private static ExaminedNode pool(ExaminedNode node) {
-        String port = Integer.toString(node.listen("127.0.0.1").getLocalPort());
+        String port =
+                Integer.toString(AnsweringPort.serve(node.listen("127.0.0.1"), 'N').getLocalPort());
         return node.put("local_pgpool", "on")
                 .put("bridge_mode", "off")
                 .put("port", port)

@@ -30,6 +30,7 @@ import org.pgwatchdog.daemon.reach.TcpProbe;
 import org.pgwatchdog.daemon.wiring.LifecheckWiring;
 import org.pgwatchdog.daemon.wiring.ServedAddresses;
 import org.pgwatchdog.lifecheck.detect.ProcessSight;
+import org.pgwatchdog.lifecheck.probe.GreetingProbe;
 import org.pgwatchdog.lifecheck.probe.LocalPgpoolProbe;
 import org.pgwatchdog.wire.pcp.PcpNode;
 
@@ -71,6 +72,13 @@ final class PoolChecks {
                             : warn(
                                     where + " does not answer",
                                     "start pgpool: a leader without one serves no client"))
+                    .alone();
+        }
+        if (isFull()) {
+            return warn(
+                            where + " serves no further client: all of its processes are in use",
+                            "see who is connected (pcp_proc_info); raise num_init_children, or end idle"
+                                    + " clients by client_idle_limit")
                     .alone();
         }
         Optional<String> vip = settings.vip().delegateIp();
@@ -266,12 +274,20 @@ final class PoolChecks {
         if (local.listenAddresses().isEmpty()) {
             return socket;
         }
-        String host =
-                local.listenAddresses().stream()
-                        .filter(address -> !EVERY_ADDRESS.contains(address))
-                        .findFirst()
-                        .orElse("127.0.0.1");
-        return TcpProbe.of(host, local.port(), CheckLimits.CONNECT_MAX)
+        return TcpProbe.of(localHost(), local.port(), CheckLimits.CONNECT_MAX)
                 instanceof TcpProbe.Answered;
+    }
+
+    private boolean isFull() {
+        return !settings.local().listenAddresses().isEmpty()
+                && new GreetingProbe(CheckLimits.CONNECT_MAX)
+                        .isFull(localHost(), settings.local().port());
+    }
+
+    private String localHost() {
+        return settings.local().listenAddresses().stream()
+                .filter(address -> !EVERY_ADDRESS.contains(address))
+                .findFirst()
+                .orElse("127.0.0.1");
     }
 }

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.doctor.AnsweringPort;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.Result;
 import org.pgwatchdog.daemon.wiring.VipWiring;
@@ -84,7 +85,7 @@ class PoolChecksTest {
 
     @Test
     void pgpoolThatListensElsewhereThanTheVirtualIpIsAFailure() throws Exception {
-        try (ServerSocket pgpool = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket pgpool = AnsweringPort.open('N')) {
             String vip =
                     "delegate_ip = '192.0.2.10'\nvip_method = 'address'\nvip_interface = 'lo'\n";
             String local = "listen_addresses = 'localhost'\n";
@@ -153,9 +154,21 @@ class PoolChecksTest {
     }
 
     @Test
+    void pgpoolThatRefusesOrIgnoresAClientIsFull() throws Exception {
+        try (ServerSocket refusing = AnsweringPort.open('E');
+                ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            for (ServerSocket pgpool : List.of(refusing, silent)) {
+                CheckFinding finding = only(checks("", "", pgpool.getLocalPort()).running());
+                assertThat(finding.result()).isEqualTo(Result.WARN);
+                assertThat(finding.text()).contains("all of its processes are in use");
+            }
+        }
+    }
+
+    @Test
     void pcpIsAskedOnlyOfARunningPgpool() throws Exception {
         String user = "bridge_pcp_user = 'pgwatchdog'\npcp_port = %d\n";
-        try (var pool = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (var pool = AnsweringPort.open('N')) {
             int closed = FreePorts.next();
             PoolChecks running = checks("", user.formatted(closed), pool.getLocalPort());
             assertThat(only(running.running()).result()).isEqualTo(Result.OK);
