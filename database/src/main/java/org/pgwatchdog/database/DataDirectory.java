@@ -227,6 +227,25 @@ public record DataDirectory(Path path) {
                 && Files.readString(file, StandardCharsets.UTF_8).equals(HELD_BACK);
     }
 
+    /// Makes a server that is held back an ordinary standby, which fencing never resumes as the primary. The file is not
+    /// created if a promotion has just removed it, and keeps its time, on which [#role] relies.
+    void endHoldBack() throws IOException {
+        Path file = path.resolve(STANDBY);
+        try {
+            if (isHeldBack()) {
+                FileTime made = Files.getLastModifiedTime(file);
+                try (FileChannel channel =
+                        FileChannel.open(
+                                file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+                    channel.truncate(0).force(true);
+                }
+                Files.setLastModifiedTime(file, made);
+            }
+        } catch (NoSuchFileException _) {
+            // It has been promoted.
+        }
+    }
+
     /// PostgreSQL does not read what is in the file.
     private void mark(String text) throws IOException {
         Path file = path.resolve(STANDBY);

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The files in a data directory that belong to this host and not to the database: its configuration, certificates, server
 /// logs and whatever else PostgreSQL does not store there itself. `pg_rewind` and `pg_basebackup` bring those of the source
@@ -14,6 +15,9 @@ import java.util.stream.Collectors;
 final class HostFiles {
     /// PostgreSQL reads it last, so it overrides what scripts have written elsewhere.
     static final String AUTO = "postgresql.auto.conf";
+
+    /// Several threads may change [#AUTO] at the same time.
+    static final Object AUTO_LOCK = new Object();
 
     /// The entries at the top of a data directory that belong to the database, in PostgreSQL 12 to 18.
     private static final Pattern DATABASE =
@@ -58,18 +62,37 @@ final class HostFiles {
         if (!upstream.password().isEmpty()) {
             writePassword(directory, upstream.password());
         }
-        Path file = directory.resolve(AUTO);
-        // Each byte stays what it is, whatever the encoding.
-        String before =
-                Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
-        String after =
-                before.lines()
-                                .filter(line -> !UPSTREAM.matcher(line).matches())
-                                .map(line -> line + "\n")
-                                .collect(Collectors.joining())
-                        + line("primary_conninfo", conninfo(data, upstream))
-                        + line("primary_slot_name", upstream.slot());
-        return Disk.replace(directory, AUTO, after.getBytes(StandardCharsets.ISO_8859_1));
+        return replaceLines(
+                directory,
+                UPSTREAM,
+                List.of(
+                        line("primary_conninfo", conninfo(data, upstream)),
+                        line("primary_slot_name", upstream.slot())));
+    }
+
+    /// Removes the matching lines from `postgresql.auto.conf`, and appends others unless the file has exactly these.
+    ///
+    /// @return whether the file has changed
+    static boolean replaceLines(Path directory, Pattern old, List<String> lines)
+            throws IOException {
+        synchronized (AUTO_LOCK) {
+            Path file = directory.resolve(AUTO);
+            // ISO 8859-1 preserves every byte, whatever the encoding of the file is.
+            List<String> before =
+                    Files.exists(file)
+                            ? Files.readAllLines(file, StandardCharsets.ISO_8859_1)
+                            : List.of();
+            if (before.stream().filter(old.asMatchPredicate()).toList().equals(lines)) {
+                return false;
+            }
+            String after =
+                    Stream.concat(
+                                    before.stream().filter(old.asMatchPredicate().negate()),
+                                    lines.stream())
+                            .map(line -> line + "\n")
+                            .collect(Collectors.joining());
+            return Disk.replace(directory, AUTO, after.getBytes(StandardCharsets.ISO_8859_1));
+        }
     }
 
     /// Writes the password file that the WAL receiver reads whenever it connects.
@@ -81,8 +104,8 @@ final class HostFiles {
                 ("*:*:*:*:" + escaped + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    private static String line(String key, String value) {
-        String line = key + " = '" + value.replace("\\", "\\\\").replace("'", "''") + "'\n";
+    static String line(String key, String value) {
+        String line = key + " = '" + value.replace("\\", "\\\\").replace("'", "''") + "'";
         return new String(line.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 }

@@ -320,6 +320,9 @@ public final class LocalServer {
     ///
     /// @return whether that is new to it
     public boolean receiveFrom(Upstream upstream) throws IOException {
+        if (!upstream.conninfo().isEmpty()) {
+            endHoldBack();
+        }
         if (overrides.isolates()) {
             if (upstream.conninfo().isEmpty()) {
                 return false;
@@ -330,6 +333,28 @@ public final class LocalServer {
         // Also ends its pause between two attempts.
         data.reload();
         return changed;
+    }
+
+    /// Records that the server follows another one, so that `primary_fencing` does not resume it as the last primary.
+    public void endHoldBack() throws IOException {
+        data.endHoldBack();
+    }
+
+    /// Writes `synchronous_standby_names` into `postgresql.auto.conf`, and reloads.
+    public void manageSynchronousStandbys(String setting) throws IOException {
+        new ManagedSetting(data).set(setting);
+        data.reload();
+    }
+
+    /// Whether [#manageSynchronousStandbys] has written a setting that is still there.
+    public boolean hasManagedSynchronousStandbys() {
+        return new ManagedSetting(data).exists();
+    }
+
+    /// Removes that setting, and reloads.
+    public void releaseSynchronousStandbys() throws IOException {
+        new ManagedSetting(data).remove();
+        data.reload();
     }
 
     /// Sets the password for the next connection of its WAL receiver. The current connection is not affected.

@@ -1,8 +1,10 @@
 package org.pgwatchdog.database;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -24,6 +26,9 @@ final class Lookout {
     /// How often it looks without one: a server that was started or promoted meanwhile can write for that long.
     private static final long FORBIDDEN = 20_000_000;
 
+    /// How often it checks whether a server that is held back has followed another one, in nanoseconds.
+    private static final long FOLLOW_CHECK = 1_000_000_000;
+
     private final List<FencedServer> servers;
     private final Permit permit;
     private final Alarm alarm;
@@ -31,6 +36,11 @@ final class Lookout {
     private final ServerList list;
     private final Retirement retirement;
     private final SortedMap<Integer, WalPosition> heldBack = new TreeMap<>();
+
+    /// The timeline that each server had when it was first seen to be held back.
+    private final Map<Integer, Integer> heldOn = new HashMap<>();
+
+    private final Map<Integer, Long> followCheckedAt = new HashMap<>();
     private final Set<Integer> unnoted = new HashSet<>();
     private final Set<Integer> disallowed = new HashSet<>();
     private final Set<Integer> suspended = new HashSet<>();
@@ -118,6 +128,7 @@ final class Lookout {
                 alarm.wake();
                 server.primary().ifPresent(it -> ExitWatch.start(it, () -> !closed, this::hurry));
             }
+            changed |= hasFollowedAnother(server);
             boolean isNew =
                     server.isAllowed()
                             ? disallowed.remove(server.backend())
@@ -143,6 +154,24 @@ final class Lookout {
         return changed;
     }
 
+    /// Suppose that A is held back while B is promoted, and that A then follows B without a rewind. A is now on B's timeline. If
+    /// it still counted as held back, it could be resumed in place of B after a power failure, without B's last commits.
+    ///
+    /// @return whether the server has just ceased to be held back
+    private boolean hasFollowedAnother(FencedServer server) throws IOException {
+        int backend = server.backend();
+        if (!heldBack.containsKey(backend)
+                || System.nanoTime() - followCheckedAt.getOrDefault(backend, 0L) < FOLLOW_CHECK) {
+            return false;
+        }
+        followCheckedAt.put(backend, System.nanoTime());
+        if (Timeline.newest(server.data().path())
+                > heldOn.getOrDefault(backend, Integer.MAX_VALUE)) {
+            server.data().endHoldBack();
+        }
+        return !server.data().isHeldBack();
+    }
+
     private void complain(FencedServer server, Optional<String> problem) {
         if (problem.isEmpty()) {
             troubled.remove(server.backend());
@@ -162,6 +191,7 @@ final class Lookout {
             return;
         }
         if (server.primary().isPresent()) {
+            heldOn.remove(server.backend());
             list.add(
                     server.data(),
                     permit.isValid() && server.isAllowed()
@@ -170,6 +200,11 @@ final class Lookout {
         } else if (server.standby().isPresent()) {
             if (server.data().isHeldBack()) {
                 heldBack.put(server.backend(), ControlData.of(server.data()).position());
+                int timeline = Timeline.newest(server.data().path());
+                if (timeline > 0) {
+                    heldOn.putIfAbsent(server.backend(), timeline);
+                }
+                followCheckedAt.put(server.backend(), System.nanoTime());
             }
             list.remove(server.data());
         } else if (!server.isAllowed()) {

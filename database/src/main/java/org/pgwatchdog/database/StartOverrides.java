@@ -24,9 +24,6 @@ record StartOverrides(DataDirectory data) {
     /// With these lines a standby replays only the WAL in its own `pg_wal`.
     static final List<String> ISOLATION = List.of(line("primary_conninfo", ""), NO_ARCHIVE);
 
-    /// The keeper and an order of the leader may change the files at the same time.
-    private static final Object LOCK = new Object();
-
     static String line(String name, String value) {
         return name + " = '" + value + "'";
     }
@@ -42,7 +39,7 @@ record StartOverrides(DataDirectory data) {
 
     /// Appends the lines, each only once.
     void add(List<String> lines) throws IOException {
-        synchronized (LOCK) {
+        synchronized (HostFiles.AUTO_LOCK) {
             List<String> listed = read(LIST);
             List<String> auto = read(HostFiles.AUTO);
             for (String line : lines) {
@@ -74,7 +71,7 @@ record StartOverrides(DataDirectory data) {
         if (read(LIST).stream().noneMatch(unwanted)) {
             return;
         }
-        synchronized (LOCK) {
+        synchronized (HostFiles.AUTO_LOCK) {
             List<String> listed = read(LIST);
             List<String> auto = read(HostFiles.AUTO);
             listed.stream().filter(unwanted).forEach(line -> removeLast(auto, line));

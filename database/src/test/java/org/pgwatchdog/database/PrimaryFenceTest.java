@@ -173,6 +173,22 @@ class PrimaryFenceTest {
     }
 
     @Test
+    void aServerThatHasReachedALaterTimelineIsNoLongerHeldBack() throws Exception {
+        DataDirectory data = new DataDirectory(server.dataDirectory());
+        server.stop("fast");
+        data.holdBack();
+        server.restart();
+        await().until(() -> heldBack.get().containsKey(1));
+
+        // The first thing that its WAL receiver fetches from a later primary.
+        Files.writeString(
+                data.path().resolve("pg_wal/00000002.history"), "1\t0/9000000\tpromoted\n");
+
+        await().until(() -> heldBack.get().isEmpty());
+        assertThat(data.path().resolve("standby.signal")).isEmptyFile();
+    }
+
+    @Test
     void onlyAPrimaryWithoutAGapInItsPermitsMayStartAsOne() throws Exception {
         fence.permitAlways(Set.of(1));
         await().until(() -> listed().startsWith("primary "));

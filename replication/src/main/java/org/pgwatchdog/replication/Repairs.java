@@ -116,6 +116,9 @@ final class Repairs {
         try {
             database.change(() -> {
                 database.server().tidyAfterStart();
+                if (own.receiver().streams()) {
+                    database.server().endHoldBack();
+                }
                 if (needsArchive || own.is(Report.State.PRIMARY) || own.receiver().streams()) {
                     database.server().restoreArchiveAccess();
                 }

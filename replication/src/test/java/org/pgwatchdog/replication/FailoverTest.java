@@ -33,11 +33,14 @@ class FailoverTest {
                             "backend 1 is promoted, on timeline 2; it got the last writes from backend 2; ")
                     .endsWith(" bytes of the old primary's WAL had not reached any standby");
             trio.sql(1, "INSERT INTO written VALUES (3)");
+            // As an earlier release left it on a former primary.
+            trio.sh("echo 'held back by pgwatchdog' >d2/standby.signal");
             trio.paused = false;
             trio.awaitFollowing(2, 0);
             trio.until(
                     "the same rows",
                     () -> trio.rows(0).equals("1,3") && trio.rows(2).equals("1,3"));
+            trio.until("an ordinary standby", () -> trio.sh("cat d2/standby.signal").isEmpty());
             assertThat(trio.events).anyMatch(event -> event.startsWith("backend 0 is rewound"));
             assertThat(trio.sql(1, "SELECT slot_name, active FROM pg_replication_slots ORDER BY 1"))
                     .isEqualTo("pgwatchdog_0 t\npgwatchdog_2 t");

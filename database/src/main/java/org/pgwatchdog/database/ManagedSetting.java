@@ -1,0 +1,34 @@
+package org.pgwatchdog.database;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// The line for `synchronous_standby_names` that pgwatchdog keeps in `postgresql.auto.conf`. A second file marks the line as
+/// pgwatchdog's, because `ALTER SYSTEM` removes comments.
+record ManagedSetting(DataDirectory data) {
+    private static final String NAME = "synchronous_standby_names";
+    private static final String MARK = "pgwatchdog.synchronous";
+    private static final Pattern LINE =
+            Pattern.compile("\\s*" + NAME + "\\b.*", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+
+    boolean exists() {
+        return Files.exists(mark());
+    }
+
+    void set(String value) throws IOException {
+        Disk.note(mark(), "pgwatchdog manages " + NAME + " in " + HostFiles.AUTO + ".\n");
+        boolean _ = HostFiles.replaceLines(data.path(), LINE, List.of(HostFiles.line(NAME, value)));
+    }
+
+    void remove() throws IOException {
+        boolean _ = HostFiles.replaceLines(data.path(), LINE, List.of());
+        Files.deleteIfExists(mark());
+    }
+
+    private Path mark() {
+        return data.path().resolve(MARK);
+    }
+}
