@@ -171,7 +171,8 @@ public final class Prerequisites {
 
     /// Settings that replication does not require, but without which a cluster can refuse clients after a failure.
     public List<Lack> recommendations() throws IOException {
-        // Over a Unix-domain socket, SHOW and the column "setting" always report zero for this parameter.
+        // Over a Unix-domain socket, SHOW and the column "setting" always report zero for this
+        // parameter.
         long idle =
                 Long.parseLong(
                         ask("SELECT reset_val FROM pg_settings WHERE name = 'tcp_keepalives_idle'")

@@ -23,6 +23,10 @@ class TroublesTest {
             assertThat(trio.prerequisites(0).lacks(false))
                     .extracting(Prerequisites.Lack::line)
                     .contains("full_page_writes = on");
+            trio.sql(0, "ALTER SYSTEM SET tcp_keepalives_idle = '2h'; SELECT pg_reload_conf()");
+            trio.until("the advice", () -> !trio.prerequisites(0).recommendations().isEmpty());
+            trio.sql(0, "ALTER SYSTEM SET tcp_keepalives_idle = 30; SELECT pg_reload_conf()");
+            trio.until("no advice", () -> trio.prerequisites(0).recommendations().isEmpty());
             replacePrimaryThatHasARowOfItsOwn(trio);
             trio.paused = false;
 
