@@ -1,7 +1,9 @@
 package org.pgwatchdog.replication;
 
+import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.RecordCopy;
 
 /// What replication needs of the watchdog. Each call may block, with a limit. Thread-safe.
 public interface Cluster {
@@ -43,6 +45,16 @@ public interface Cluster {
     ///
     /// @return why not; empty if it is done
     Optional<String> switchOver(int successor);
+
+    /// All nodes and the witness store, whether they can be reached or not, always in the same order.
+    default List<RecordMember> recordMembers() {
+        return List.of();
+    }
+
+    /// This node's copy of the cluster record. Returns at once.
+    default RecordCopy localRecord() {
+        return RecordCopy.BLANK;
+    }
 
     /// Writes a line into the log and the events.
     void tell(boolean warning, String text);

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.replication.rules.Confirmations;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
@@ -48,6 +49,7 @@ final class Database implements AutoCloseable {
     private final ReentrantLock changing = new ReentrantLock();
     private final AtomicLong failoverOrders = new AtomicLong();
     private volatile boolean repairing;
+    private volatile Report lastReport = Report.unknown(-1);
 
     /// PostgreSQL 12 has been told to receive from nobody, and shows that only after its next start.
     private volatile boolean cutOffInFile;
@@ -134,9 +136,20 @@ final class Database implements AutoCloseable {
             return Report.of(member.backend(), Report.State.REPAIRING);
         }
         Report report = promoter.observe(examination::report);
+        lastReport = report;
         return cutOffInFile && report.is(Report.State.STANDBY)
                 ? report.withoutSource(report.receiver().activity())
                 : report;
+    }
+
+    /// The result of the last examination. Returns at once.
+    Report lastReport() {
+        return lastReport;
+    }
+
+    /// How its commits are being confirmed; empty unless it is a primary.
+    Optional<Confirmations> confirmations() throws SessionException {
+        return questions.confirmations();
     }
 
     /// Carries out an order that is for this database itself.

@@ -30,6 +30,8 @@ final class Databases implements AutoCloseable {
     private final Cluster cluster;
     private final Map<Integer, Database> direct = new TreeMap<>();
     private final Map<Integer, Keeper> keepers = new TreeMap<>();
+    private final Map<Integer, SynchronousKeeper> synchronousKeepers = new TreeMap<>();
+    private final RecordStore records;
     private final Map<Integer, Seen> seen = new ConcurrentHashMap<>();
 
     /// The highest timeline that each server is known to have used.
@@ -49,10 +51,22 @@ final class Databases implements AutoCloseable {
         this.plan = plan;
         this.limits = limits;
         this.cluster = cluster;
+        this.records =
+                new RecordStore(cluster::recordMembers, cluster::localRecord, limits.synchronous());
         for (ReplicationPlan.Member member : plan.members()) {
             int id = member.backend();
             Database database = new Database(plan, member, Optional.ofNullable(servers.get(id)));
             direct.put(id, database);
+            database.local()
+                    .map(server ->
+                            new SynchronousKeeper(
+                                    database,
+                                    server,
+                                    records,
+                                    cluster,
+                                    limits.synchronous(),
+                                    plan.names()))
+                    .ifPresent(keeper -> synchronousKeepers.put(id, keeper));
             keepers.put(
                     id,
                     new Keeper(
@@ -76,8 +90,18 @@ final class Databases implements AutoCloseable {
         });
     }
 
+    /// Begins to manage `synchronous_standby_names` on the servers of this host, if the cluster does that.
+    void keepSynchronousStandbys() {
+        synchronousKeepers.values().forEach(SynchronousKeeper::start);
+    }
+
+    RecordStore records() {
+        return records;
+    }
+
     /// Has the keepers look now.
     void hurry() {
+        synchronousKeepers.values().forEach(SynchronousKeeper::hurry);
         keepers.values().forEach(Keeper::hurry);
     }
 
@@ -95,7 +119,8 @@ final class Databases implements AutoCloseable {
     ///
     /// @param hostLost whether to assume that the primary's host fails, and not only its server
     Forecast forecast(Collection<Report> reports, boolean hostLost) {
-        Forecast forecast = Rehearsal.forecast(plan.names(), limits, cluster.view(), reports);
+        Forecast forecast =
+                Rehearsal.forecast(plan.names(), limits, cluster.view(), reports, records.local());
         return forecast.primary() < 0
                 ? forecast
                 : cluster.failoverObstacle(forecast.primary(), hostLost)
@@ -160,6 +185,9 @@ final class Databases implements AutoCloseable {
                                         + " lacks");
         if (order.kind() == Order.Kind.FOLLOW) {
             keeper.hurry();
+        }
+        if (order.kind() == Order.Kind.PROMOTE) {
+            synchronousKeepers.values().forEach(SynchronousKeeper::hurry);
         }
         Seen primary = lastPrimary.get();
         return primary.report().backend() < 0 || reply.report().is(Report.State.PRIMARY)
@@ -268,6 +296,7 @@ final class Databases implements AutoCloseable {
 
     @Override
     public void close() {
+        synchronousKeepers.values().forEach(SynchronousKeeper::close);
         keepers.values().forEach(Keeper::close);
         direct.values().forEach(Database::close);
     }

@@ -3,11 +3,14 @@ package org.pgwatchdog.replication;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
@@ -25,9 +28,11 @@ final class Failover {
     private final Cluster cluster;
     private final Succession.Wish wish;
     private final Succession succession;
+    private final Map<Integer, String> names;
     private final boolean mayAttach;
     private final List<String> notes = new ArrayList<>();
     private SortedMap<Integer, Report> reports = new TreeMap<>();
+    private ClusterRecord record = ClusterRecord.NONE;
     private String obstacle = "";
     private final long begun = System.nanoTime();
     private Duration grace = Order.Kind.LOOK.limit();
@@ -45,6 +50,7 @@ final class Failover {
         this.cluster = cluster;
         this.wish = wish;
         this.succession = new Succession(plan.names(), wish, limits);
+        this.names = plan.names();
         this.mayAttach = mayAttach;
         if (!cluster.hasDaemon(wish.lost())) {
             succession.unfenced();
@@ -65,11 +71,12 @@ final class Failover {
 
     /// Takes one step after the other. If that brings no primary, it may be called again, and goes on.
     ///
-    /// @param limit no step begins after this time
+    /// @param limit no step begins later than this after the first look
     /// @return about the new primary
     Reply run(Duration limit) {
-        long start = System.nanoTime();
         look();
+        // A server that does not answer can make the first look alone take longer than the limit.
+        long start = System.nanoTime();
         while (cluster.mayFailOver()) {
             Succession.Step step =
                     succession.next(Pace.since(begun), cluster.view(), reports.values());
@@ -130,6 +137,11 @@ final class Failover {
                             .forEach(reply -> heard(reply.join()));
             case Succession.Step.CatchUp(int backend, int source) -> catchUp(backend, source);
             case Succession.Step.Promote(int backend) -> {
+                if (!recordSuccessor(Objects.requireNonNull(reports.get(backend)))) {
+                    obstacle = "the cluster record could not be written";
+                    lookAgain();
+                    return;
+                }
                 promoted = true;
                 long highest = databases.highestTimelineBesides(backend);
                 long own = Objects.requireNonNull(reports.get(backend)).timeline();
@@ -146,6 +158,22 @@ final class Failover {
         }
     }
 
+    /// Fails if the old primary has changed its synchronous standbys since the record was read.
+    ///
+    /// @return whether the standby may be promoted
+    private boolean recordSuccessor(Report successor) {
+        if (!record.isInUse()) {
+            return true;
+        }
+        ClusterRecord next = record.promoting(successor, names);
+        ClusterRecord stored = databases.records().replace(record, next);
+        if (stored.equals(next)) {
+            record = next;
+            succession.recordIs(next);
+        }
+        return stored.equals(next) || (wish.forced() && stored.isUnknown());
+    }
+
     private boolean heard(Reply reply) {
         if (reply.succeeded()) {
             reports.put(reply.report().backend(), reply.report());
@@ -157,6 +185,8 @@ final class Failover {
 
     /// Each look waits longer than the last for those that have failed: they may be back.
     private void look() {
+        record = databases.records().read();
+        succession.recordIs(record);
         ClusterView view = cluster.view();
         // Only its own host knows how much WAL the lost primary has.
         boolean told = cluster.isHostAlive(wish.lost());
@@ -191,6 +221,13 @@ final class Failover {
 
     /// The standbys are told at once: with synchronous replication no commit ends before one follows.
     private Reply done(int primary) {
+        if (wish.forced() && record.isInUse() && record.primary() != primary) {
+            long timeline = Objects.requireNonNull(reports.get(primary)).timeline();
+            record =
+                    databases
+                            .records()
+                            .replace(record, record.writtenBy(primary, timeline, Set.of()));
+        }
         List<CompletableFuture<Reply>> told =
                 reports.values().stream()
                         .filter(one -> one.is(Report.State.STANDBY) && one.receiver().isCutOff())

@@ -4,12 +4,14 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.rules.Confirmations;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Report;
@@ -25,6 +27,21 @@ final class Questions {
     private static final String WAITS =
             "EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup' AND wait_event IN"
                     + " ('RecoveryWalAll', 'RecoveryWalStream', 'RecoveryRetrieveRetryInterval'%s))";
+
+    /// The checkpointer processes a reload only before these two waits. PostgreSQL 12 and 13 do not show the second.
+    private static final String CHECKPOINTER_IS_BUSY =
+            "NOT EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE backend_type = 'checkpointer'"
+                    + " AND wait_event IN ('CheckpointerMain', 'CheckpointWriteDelay'))";
+
+    /// One row for each WAL sender of a primary, or one without a sender. A standby returns no row.
+    private static final String CONFIRMATIONS =
+            """
+            SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8), pg_current_wal_flush_lsn() - '0/0',
+              current_setting('synchronous_standby_names'), %s,
+              pid, application_name, state = 'streaming', sync_priority > 0, coalesce(flush_lsn - '0/0', 0)
+            FROM (SELECT WHERE NOT pg_is_in_recovery() OFFSET 0) server LEFT JOIN pg_stat_replication ON true\
+            """
+                    .formatted(CHECKPOINTER_IS_BUSY);
 
     private static final String SEGMENTS = "FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'";
 
@@ -75,6 +92,7 @@ final class Questions {
         COMMITS_LOCALLY("current_setting('synchronous_commit') IN ('off', 'local')"),
         CONFIRMING_STANDBYS(
                 "(SELECT count(*) FROM pg_stat_get_wal_senders() WHERE sync_state IN ('sync', 'quorum'))"),
+        CHECKPOINTER_BUSY("standby AND " + CHECKPOINTER_IS_BUSY),
         /// The names of flags, by what the server's processes wait for.
         WAITING(
                 """
@@ -220,6 +238,9 @@ final class Questions {
         if (Column.PAUSED.isTrue(row)) {
             flags.add(Flag.REPLAY_PAUSED);
         }
+        if (Column.CHECKPOINTER_BUSY.isTrue(row)) {
+            flags.add(Flag.CHECKPOINTER_BUSY);
+        }
         if (Column.COMMITS_LOCALLY.isTrue(row)) {
             flags.add(Flag.COMMITS_LOCALLY);
         } else if (primary
@@ -256,6 +277,30 @@ final class Questions {
                                 Long.parseLong(words[2]),
                                 words[3].equals("t")))
                 .toList();
+    }
+
+    /// How the commits of a primary are being confirmed; empty for a standby.
+    Optional<Confirmations> confirmations() throws SessionException {
+        List<List<String>> rows = sql.ask(CONFIRMATIONS);
+        List<Confirmations.Sender> senders =
+                rows.stream()
+                        .filter(row -> !row.get(4).isEmpty())
+                        .map(row ->
+                                new Confirmations.Sender(
+                                        plan.backendNamed(row.get(5)),
+                                        row.get(6).equals("t"),
+                                        row.get(7).equals("t"),
+                                        Long.parseLong(row.get(8))))
+                        .toList();
+        return rows.stream()
+                .findFirst()
+                .map(row ->
+                        new Confirmations(
+                                hex(row.get(0)),
+                                Long.parseLong(row.get(1)),
+                                row.get(2),
+                                row.get(3).equals("t"),
+                                senders));
     }
 
     /// The log of a primary on this timeline.

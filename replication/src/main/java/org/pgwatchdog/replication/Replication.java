@@ -83,6 +83,7 @@ public final class Replication implements AutoCloseable {
     /// Begins to keep the databases, and to watch for a cluster without a primary.
     public void start() {
         databases.keep(_ -> true);
+        databases.keepSynchronousStandbys();
         watch.start();
     }
 
@@ -274,8 +275,12 @@ public final class Replication implements AutoCloseable {
             states = now;
             statesSince = System.nanoTime();
         }
-        // A failover that goes on has no rival.
-        return lost >= 0 || Pace.since(statesSince).compareTo(VACANCY) >= 0;
+        // A failover that goes on has no rival. Neither has one while a host is missing, because
+        // fencing then resumes no primary.
+        boolean hostIsMissing =
+                databases.records().local().isInUse()
+                        && plan.backends().stream().anyMatch(id -> !cluster.isHostAlive(id));
+        return lost >= 0 || hostIsMissing || Pace.since(statesSince).compareTo(VACANCY) >= 0;
     }
 
     private void fillVacancy() {

@@ -58,6 +58,15 @@ public record ReplicationPlan(
         return members.stream().collect(Collectors.toMap(Member::backend, Member::name));
     }
 
+    /// The backend with this `application_name`; negative if there is none.
+    int backendNamed(String name) {
+        return members.stream()
+                .filter(one -> one.name().equalsIgnoreCase(name))
+                .mapToInt(Member::backend)
+                .findFirst()
+                .orElse(-1);
+    }
+
     Slots slots() {
         return new Slots(Set.copyOf(backends()), slotLimit);
     }

@@ -25,9 +25,11 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Forecast;
+import org.pgwatchdog.replication.rules.RecordCopy;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.session.LoginTarget;
@@ -56,6 +58,9 @@ final class Trio implements AutoCloseable {
     long slotLimit = 1L << 30;
     boolean autoCopy;
     FailoverLimits limits = FailoverLimits.NONE;
+
+    /// Each node's copy of the cluster record. It outlasts the node, as a file would.
+    final Map<Integer, RecordCopy> copies = new ConcurrentHashMap<>();
 
     private final Path programs = programs();
     private final Path home = Files.createTempDirectory("pgwatchdog-trio");
@@ -200,6 +205,17 @@ final class Trio implements AutoCloseable {
 
     Path data(int id) {
         return home.resolve("d" + id);
+    }
+
+    /// Waits until the leader has a record with this primary and these synchronous standbys.
+    void awaitRecord(int backend, Integer... standbys) {
+        until(
+                "the record of backend " + backend + " with " + List.of(standbys),
+                () -> {
+                    ClusterRecord record = copies.getOrDefault(0, RecordCopy.BLANK).record();
+                    return record.primary() == backend
+                            && record.standbys().equals(Set.of(standbys));
+                });
     }
 
     void startNode(int id) {
@@ -398,6 +414,16 @@ final class Trio implements AutoCloseable {
                 """);
     }
 
+    private RecordMember member(int id) {
+        return request -> {
+            if (!nodes.containsKey(id)) {
+                throw new IOException("node " + id + " does not run");
+            }
+            return copies.compute(
+                    id, (_, copy) -> (copy == null ? RecordCopy.BLANK : copy).after(request));
+        };
+    }
+
     /// The cluster as one node sees it.
     private final class View implements Cluster {
         private final int id;
@@ -448,6 +474,16 @@ final class Trio implements AutoCloseable {
             return Optional.of(failOver(successor))
                     .filter(reply -> !reply.succeeded())
                     .map(reply -> reply.failure().toString());
+        }
+
+        @Override
+        public List<RecordMember> recordMembers() {
+            return ALL.stream().map(Trio.this::member).toList();
+        }
+
+        @Override
+        public RecordCopy localRecord() {
+            return copies.getOrDefault(id, RecordCopy.BLANK);
         }
 
         @Override

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
@@ -15,12 +16,16 @@ import org.pgwatchdog.replication.rules.Report.State;
 /// @param standbys the servers whose positions are final, because they receive nothing any more
 /// @param unknown the other servers that may have WAL which the standbys lack
 /// @param furthest the most advanced of the standbys
+/// @param record the cluster record, which may not be in use
+/// @param compared the backends that are known to have no commit that `furthest` lacks
 record DataLoss(
         Map<Integer, String> names,
         Succession.Wish wish,
         List<Report> standbys,
         List<Report> unknown,
-        Report furthest) {
+        Report furthest,
+        ClusterRecord record,
+        Set<Integer> compared) {
     /// The most WAL that any server is known to have had beyond the standbys.
     long bytes() {
         Stream<Report> last =
@@ -47,7 +52,19 @@ record DataLoss(
 
     /// Whether the lost primary acknowledged commits only after a standby had confirmed them.
     boolean isSynchronous() {
-        return isSynchronous(wish.lastPrimary().is(State.PRIMARY) ? wish.lastPrimary() : furthest);
+        return isRecorded() || isSynchronous(sourceOfSettings());
+    }
+
+    /// Whether the record tells where every commit of the lost primary is.
+    boolean isRecorded() {
+        int lost = wish.lost();
+        return record.isInUse()
+                && (lost < 0 || lost == record.primary() || record.replaced().contains(lost))
+                && !sourceOfSettings().has(Flag.COMMITS_LOCALLY);
+    }
+
+    private Report sourceOfSettings() {
+        return wish.lastPrimary().is(State.PRIMARY) ? wish.lastPrimary() : furthest;
     }
 
     static boolean isSynchronous(Report server) {
@@ -57,6 +74,28 @@ record DataLoss(
 
     /// Why a commit that was acknowledged synchronously may be on none of the standbys.
     Optional<String> missingCommit() {
+        return missingByRecord().or(() -> isRecorded() ? Optional.empty() : missingBySettings());
+    }
+
+    private Optional<String> missingByRecord() {
+        if (!record.isInUse()
+                || standbys.stream().anyMatch(one -> one.backend() == record.primary())) {
+            return Optional.empty();
+        }
+        if (record.standbys().isEmpty()) {
+            return Optional.of(
+                    "backend "
+                            + record.primary()
+                            + " has no synchronous standby, so a committed row may be only there");
+        }
+        return record.standbys().stream()
+                .filter(id -> !compared.contains(id))
+                .findFirst()
+                .map(id ->
+                        "a committed row may be only on the synchronous standby " + describe(id));
+    }
+
+    private Optional<String> missingBySettings() {
         if (standbys.stream().anyMatch(this::isLost)) {
             // The old primary has everything that it acknowledged.
             return Optional.empty();

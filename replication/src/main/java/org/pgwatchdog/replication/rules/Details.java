@@ -58,6 +58,9 @@ public record Details(
         WRITING_WAL,
         /// This primary has not completed a checkpoint since its promotion.
         CHECKPOINT_DUE,
+        /// The checkpointer is not waiting, so it may not have processed the last reload. Commits begin to wait for a
+        /// synchronous standby only when it has.
+        CHECKPOINTER_BUSY,
         /// A flag of a later release.
         UNKNOWN
     }

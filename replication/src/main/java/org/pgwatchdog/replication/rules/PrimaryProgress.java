@@ -10,14 +10,15 @@ final class PrimaryProgress {
     private static final Duration NOTICE = Duration.ofSeconds(5);
 
     private final Duration stallTimeout;
+    private final SynchronousMode mode;
     private Duration now = Duration.ZERO;
     private Duration flushedAt = Duration.ZERO;
     private Duration confirmedAt = Duration.ZERO;
     private Report last = Report.unknown(-1);
 
-    /// @param stallTimeout zero if a primary is never terminated
-    PrimaryProgress(Duration stallTimeout) {
-        this.stallTimeout = stallTimeout;
+    PrimaryProgress(FailoverLimits limits) {
+        this.stallTimeout = limits.stallTimeout();
+        this.mode = limits.synchronous();
     }
 
     /// Takes note of one report. Both conditions must hold in consecutive reports, because each is normal for a moment.
@@ -59,7 +60,14 @@ final class PrimaryProgress {
                     "commits wait for a synchronous standby (synchronous_standby_names = '"
                             + last.server().synchronousNames()
                             + "')",
-                    "bring a standby back, or clear synchronous_standby_names and reload to commit without one");
+                    switch (mode) {
+                        case OFF ->
+                                "bring a standby back, or clear synchronous_standby_names and reload to commit without one";
+                        case ON ->
+                                "bring a standby back; pgwatchdog events shows why the primary cannot commit without one";
+                        case STRICT ->
+                                "bring a standby back, or set replication_synchronous = 'on' to commit without one";
+                    });
         }
         return Trouble.NONE;
     }

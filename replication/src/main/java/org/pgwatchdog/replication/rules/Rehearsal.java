@@ -24,6 +24,7 @@ public final class Rehearsal {
     private final ClusterView view;
     private final Report primary;
     private final Succession succession;
+    private final boolean mayCommitAlone;
     private final SortedMap<Integer, Report> reports = new TreeMap<>();
 
     private Rehearsal(
@@ -31,13 +32,16 @@ public final class Rehearsal {
             FailoverLimits limits,
             ClusterView view,
             Report primary,
-            Collection<Report> current) {
+            Collection<Report> current,
+            ClusterRecord record) {
         this.names = names;
         this.view = view;
         this.primary = primary;
         this.succession =
                 new Succession(
                         names, new Succession.Wish(primary.backend(), -1, false, primary), limits);
+        this.mayCommitAlone = record.isInUse() && limits.synchronous() == SynchronousMode.ON;
+        succession.recordIs(record);
         current.forEach(one -> reports.put(one.backend(), one));
         reports.put(primary.backend(), Report.unknown(primary.backend()));
     }
@@ -51,6 +55,16 @@ public final class Rehearsal {
             FailoverLimits limits,
             ClusterView view,
             Collection<Report> reports) {
+        return forecast(names, limits, view, reports, ClusterRecord.NONE);
+    }
+
+    /// The same for a cluster that may have a record.
+    public static Forecast forecast(
+            Map<Integer, String> names,
+            FailoverLimits limits,
+            ClusterView view,
+            Collection<Report> reports,
+            ClusterRecord record) {
         Optional<Report> primary =
                 reports.stream()
                         .filter(one -> one.backend() == view.primary() && one.is(State.PRIMARY))
@@ -67,7 +81,7 @@ public final class Rehearsal {
                                             + " does not answer as the primary";
             return new Forecast(view.primary(), -1, 0, false, obstacle, warnings);
         }
-        return new Rehearsal(names, limits, view, primary.get(), reports).run(warnings);
+        return new Rehearsal(names, limits, view, primary.get(), reports, record).run(warnings);
     }
 
     private Forecast run(List<Forecast.Warning> warnings) {
@@ -149,7 +163,7 @@ public final class Rehearsal {
                         .filter(one -> canFollow(one, successor))
                         .filter(one -> required.includes(names.getOrDefault(one.backend(), "")))
                         .count();
-        return !DataLoss.isSynchronous(successor) || available >= required.count()
+        return mayCommitAlone || !DataLoss.isSynchronous(successor) || available >= required.count()
                 ? ""
                 : "backend "
                         + backend

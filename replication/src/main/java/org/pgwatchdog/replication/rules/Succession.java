@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
@@ -59,6 +60,7 @@ public final class Succession {
     private int promoted = -1;
 
     private long lossBytes;
+    private ClusterRecord record = ClusterRecord.NONE;
 
     /// What is wanted.
     ///
@@ -134,6 +136,12 @@ public final class Succession {
     /// Another node has seen the primary more recently than this one.
     public void primaryWasLast(Report report) {
         wish = new Wish(wish.lost(), wish.preferred(), wish.forced(), report);
+    }
+
+    /// Sets the cluster record, which must have been read before the reports. Before it carries out a [Step.Promote], the
+    /// caller must replace this version by [ClusterRecord#promoting].
+    public void recordIs(ClusterRecord current) {
+        record = current;
     }
 
     /// How much WAL the standbys were known to lack when they were last compared.
@@ -220,7 +228,8 @@ public final class Succession {
     }
 
     private List<Report> onLatestTimeline(ClusterView view, List<Report> servers) {
-        int decided = promoted >= 0 ? promoted : wish.forced() ? wish.preferred() : wish.lost();
+        int last = record.isInUse() ? record.primary() : wish.lost();
+        int decided = promoted >= 0 ? promoted : wish.forced() ? wish.preferred() : last;
         return Timelines.onLatest(servers, view, wish.lastPrimary(), decided);
     }
 
@@ -241,7 +250,11 @@ public final class Succession {
     /// First all are cut off, then one is chosen.
     private Step amongStandbys(
             Duration elapsed, ClusterView view, List<Report> all, List<Report> strays) {
-        Optional<Report> silent = all.stream().filter(one -> one.is(State.UNKNOWN)).findFirst();
+        // The record names the last primary. It counts as lost once the cluster has detached it.
+        Optional<Report> silent =
+                silentCandidates(all)
+                        .filter(one -> !record.isInUse() || view.isAttached(one.backend()))
+                        .findFirst();
         if (wish.lost() < 0 && !wish.forced() && silent.isPresent()) {
             // Before any is cut off from it.
             return new Step.Wait(mayBePrimary(silent.get()));
@@ -296,7 +309,7 @@ public final class Succession {
 
     /// A primary that the cluster has detached may have been replaced by one that does not answer.
     private Step attach(Report primary, List<Report> all) {
-        Optional<Report> unknown = all.stream().filter(one -> one.is(State.UNKNOWN)).findFirst();
+        Optional<Report> unknown = silentCandidates(all).findFirst();
         return unknown.isPresent() && !wish.forced()
                 ? new Step.Wait(
                         "backend "
@@ -306,6 +319,13 @@ public final class Succession {
                                 + " does not answer and may be a later one"
                                 + FORCE)
                 : new Step.Attach(primary.backend());
+    }
+
+    /// The servers that do not answer and may have been the last primary.
+    private Stream<Report> silentCandidates(List<Report> all) {
+        return all.stream()
+                .filter(one -> one.is(State.UNKNOWN))
+                .filter(one -> !record.isInUse() || one.backend() == record.primary());
     }
 
     /// That of the last primary, or else the one that all have.
@@ -343,7 +363,12 @@ public final class Succession {
                                         .thenComparing(one -> one.is(State.STANDBY)))
                         .orElseThrow();
         List<Report> unknown = mayHaveMore(all, strays, standbys, furthest);
-        DataLoss loss = new DataLoss(names, wish, standbys, unknown, furthest);
+        Set<Integer> compared =
+                Stream.concat(all.stream(), strays.stream())
+                        .filter(one -> one.timeline() > 0 && !unknown.contains(one))
+                        .map(Report::backend)
+                        .collect(Collectors.toSet());
+        DataLoss loss = new DataLoss(names, wish, standbys, unknown, furthest, record, compared);
         lossBytes = loss.bytes();
         Optional<String> risk =
                 wish.forced() ? Optional.empty() : risk(elapsed, view, loss, strays);
@@ -453,7 +478,10 @@ public final class Succession {
             Duration elapsed, ClusterView view, DataLoss loss, List<Report> strays) {
         List<Report> unknown =
                 loss.unknown().stream().filter(one -> !strays.contains(one)).toList();
-        if (wish.lost() < 0) {
+        if (record.isUnknown()) {
+            return Optional.of("too few nodes answer to read the cluster record" + FORCE);
+        }
+        if (wish.lost() < 0 && !loss.isRecorded()) {
             return unknown.stream()
                     .filter(one -> !one.is(State.EMPTY) || mayHaveBeenPrimary(one))
                     .findFirst()

@@ -2,7 +2,9 @@ package org.pgwatchdog.replication.rules;
 
 import java.util.Collection;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -41,6 +43,25 @@ public record SynchronousStandbys(int count, Set<String> names) {
     /// Whether a standby with this `application_name` may confirm commits.
     public boolean includes(String name) {
         return names.contains("*") || names.contains(name.toLowerCase(Locale.ROOT));
+    }
+
+    /// The setting with which any one of these backends confirms a commit; empty if there are none.
+    ///
+    /// @param names the `application_name` of each backend
+    static String anyOf(Set<Integer> backends, Map<Integer, String> names) {
+        return backends.isEmpty()
+                ? ""
+                : backends.stream()
+                        .sorted()
+                        .map(id -> '"' + names.getOrDefault(id, "").replace("\"", "\"\"") + '"')
+                        .collect(Collectors.joining(", ", "ANY 1 (", ")"));
+    }
+
+    /// The backends of which at least one confirms each commit; empty if a commit needs none of them.
+    Set<Integer> backends(Map<Integer, String> backendNames) {
+        Set<Integer> found = new TreeSet<>(backendNames.keySet());
+        found.removeIf(id -> !includes(backendNames.getOrDefault(id, "")));
+        return count > 0 && !names.contains("*") && found.size() == names.size() ? found : Set.of();
     }
 
     /// Whether a commit may be on none but unknown standbys.

@@ -48,6 +48,7 @@ public final class Upkeep {
     private final Attachment attachment = new Attachment();
     private final CutOff cutOff = new CutOff();
     private final PrimaryProgress progress;
+    private final boolean managesSynchronous;
 
     private Trouble trouble = Trouble.NONE;
 
@@ -125,7 +126,8 @@ public final class Upkeep {
 
     /// The same with the operator's limit for a primary that cannot write WAL.
     public Upkeep(int backend, Means means, FailoverLimits limits) {
-        this.progress = new PrimaryProgress(limits.stallTimeout());
+        this.progress = new PrimaryProgress(limits);
+        this.managesSynchronous = limits.synchronous() != SynchronousMode.OFF;
         this.backend = backend;
         this.means = means;
         this.last = Report.unknown(backend);
@@ -544,7 +546,7 @@ public final class Upkeep {
     private Step foreign(ClusterView view, Report own, Report source) {
         SynchronousStandbys synchronous =
                 SynchronousStandbys.of(source.server().synchronousNames());
-        if (synchronous.count() == 0 || synchronous.includes(means.name())) {
+        if (managesSynchronous || synchronous.count() == 0 || synchronous.includes(means.name())) {
             return Step.FOLLOW;
         }
         Step step = own.streamsFrom(primary) ? following(view, own, source) : Step.REST;

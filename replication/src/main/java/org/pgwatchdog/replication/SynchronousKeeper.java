@@ -1,0 +1,252 @@
+package org.pgwatchdog.replication;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Confirmations;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.SynchronousMode;
+import org.pgwatchdog.replication.rules.SynchronousSet;
+import org.pgwatchdog.replication.rules.SynchronousSet.Step;
+import org.pgwatchdog.session.SessionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Keeps `synchronous_standby_names` of a server on this host. On the primary it takes the steps that [SynchronousSet] names.
+/// It has a thread of its own, because commits can wait for it while the [Keeper] waits for a checkpoint.
+final class SynchronousKeeper implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SynchronousKeeper.class);
+
+    /// Between two rounds while nothing changes.
+    private static final Duration CALM = Duration.ofSeconds(2);
+
+    /// Between two rounds while a change is in progress.
+    private static final Duration BRIEF = Duration.ofMillis(100);
+
+    /// How often the copies of the record are compared, so that a member that has lost its copy gets it back.
+    private static final Duration REFRESH = Duration.ofMinutes(1);
+
+    private final Database database;
+    private final LocalServer server;
+    private final RecordStore records;
+    private final Cluster cluster;
+    private final SynchronousMode mode;
+    private final Map<Integer, String> names;
+    private final int backend;
+    private final Thread thread;
+    private final long started = System.nanoTime();
+    private volatile boolean closed;
+    private volatile long hurriedAt = started;
+
+    /// Null unless the server is a primary.
+    private @Nullable SynchronousSet rules;
+
+    /// Whether the server has got the setting of a standby since it was last the cluster's primary.
+    private boolean prepared;
+
+    private ClusterView refreshedFor = ClusterView.OUT_OF_TOUCH;
+    private long refreshedAt = started;
+    private String told = "";
+
+    SynchronousKeeper(
+            Database database,
+            LocalServer server,
+            RecordStore records,
+            Cluster cluster,
+            SynchronousMode mode,
+            Map<Integer, String> names) {
+        this.database = database;
+        this.server = server;
+        this.records = records;
+        this.cluster = cluster;
+        this.mode = mode;
+        this.names = names;
+        this.backend = database.member().backend();
+        this.thread =
+                Thread.ofPlatform().daemon().name("synchronous-" + backend).unstarted(this::run);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /// Has the rounds follow each other closely for a moment, because the primary may be changing.
+    void hurry() {
+        hurriedAt = System.nanoTime();
+        LockSupport.unpark(thread);
+    }
+
+    private void run() {
+        while (!closed) {
+            Duration pause = CALM;
+            try {
+                if (records.isRelevant() || server.hasManagedSynchronousStandbys()) {
+                    pause = round(cluster.view());
+                }
+            } catch (SessionException e) {
+                LOG.debug("backend {} does not answer", backend, e);
+            } catch (StepFailure e) {
+                tell(true, "could not change synchronous_standby_names: " + e.trouble().cause());
+            } catch (RuntimeException fault) { // The next round may succeed.
+                LOG.error("managing the synchronous standbys of backend {} failed", backend, fault);
+            }
+            boolean alert = rules == null && Pace.since(hurriedAt).compareTo(CALM) < 0;
+            LockSupport.parkNanos((alert ? BRIEF : pause).toNanos());
+        }
+    }
+
+    /// @return the pause before the next round
+    private Duration round(ClusterView view) throws SessionException, StepFailure {
+        refresh(view);
+        if (view.inTouch() && view.primary() != backend) {
+            rules = null;
+            asStandby(view);
+            return CALM;
+        }
+        if (!view.inTouch() && rules == null) {
+            return CALM;
+        }
+        prepared = false;
+        long failoverOrders = database.failoverOrders();
+        Optional<Confirmations> own = database.confirmations();
+        if (own.isEmpty()) {
+            rules = null;
+            return CALM;
+        }
+        SynchronousSet current = rules;
+        if (current == null || current.timeline() != own.get().timeline()) {
+            current = new SynchronousSet(backend, mode, names, Pace.since(started), own.get());
+            rules = current;
+        }
+        return take(current, current.next(Pace.since(started), view, own.get()), failoverOrders);
+    }
+
+    private void refresh(ClusterView view) {
+        if (view.inTouch()
+                && (!view.equals(refreshedFor) || Pace.since(refreshedAt).compareTo(REFRESH) > 0)) {
+            refreshedAt = System.nanoTime();
+            boolean _ = Task.tryRun("cluster-record-refresh", 2, records::read);
+        }
+        refreshedFor = view;
+    }
+
+    /// A server that does not follow another primary keeps its setting, because it may resume as the primary that the record
+    /// describes.
+    private void asStandby(ClusterView view) throws StepFailure {
+        ClusterRecord record = records.local();
+        if (!record.isInUse()) {
+            prepared = false;
+            if (record.version() > 0) {
+                release();
+            }
+            return;
+        }
+        String setting = SynchronousSet.standbySetting(backend, names);
+        Report own = database.lastReport();
+        boolean follows =
+                view.primary() >= 0
+                        && own.streamsFrom(view.primary())
+                        && record.primary() != backend;
+        if (follows && (!prepared || !own.server().synchronousNames().equals(setting))) {
+            database.change(() -> server.manageSynchronousStandbys(setting));
+            prepared = true;
+        }
+    }
+
+    private Duration take(SynchronousSet current, Step step, long failoverOrders)
+            throws StepFailure {
+        switch (step) {
+            case Step.Rest(boolean briefly) -> {
+                return briefly ? BRIEF : CALM;
+            }
+            case Step.Store(ClusterRecord expected, ClusterRecord next) -> {
+                ClusterRecord result = records.replace(expected, next);
+                current.stored(result);
+                tellRecord(result, result.equals(next));
+                return result.isUnknown() ? CALM : Duration.ZERO;
+            }
+            case Step.Configure(String setting) -> configure(current, setting, failoverOrders);
+            case Step.Checkpoint _ -> {
+                boolean _ = Task.tryRun("checkpoint-" + backend, 1, this::checkpoint);
+            }
+            case Step.Release _ -> {
+                release();
+                return CALM;
+            }
+        }
+        return BRIEF;
+    }
+
+    /// A failover that has begun meanwhile relies on the setting that it has seen.
+    private void configure(SynchronousSet current, String setting, long failoverOrders)
+            throws StepFailure {
+        try {
+            database.change(() -> {
+                if (database.failoverOrders() != failoverOrders) {
+                    throw new IOException("a failover has begun");
+                }
+                server.manageSynchronousStandbys(setting);
+            });
+        } catch (StepFailure e) {
+            current.configureFailed();
+            throw e;
+        }
+    }
+
+    private void checkpoint() {
+        try {
+            database.checkpoint();
+        } catch (SessionException e) {
+            LOG.debug("the checkpoint of backend {} has not finished", backend, e);
+        }
+    }
+
+    private void release() throws StepFailure {
+        if (server.hasManagedSynchronousStandbys()) {
+            database.change(server::releaseSynchronousStandbys);
+            tell(
+                    false,
+                    "uses synchronous_standby_names from its configuration files again, because replication_synchronous is off");
+        }
+    }
+
+    private void tellRecord(ClusterRecord record, boolean changed) {
+        if (record.isUnknown()) {
+            tell(
+                    true,
+                    "cannot change its synchronous standbys, because too few nodes store the cluster record;"
+                            + " the first record needs all nodes, each with replication_synchronous, and later ones a majority");
+        } else if (changed && record.isInUse()) {
+            String standbys =
+                    record.standbys().stream()
+                            .map(id -> "backend " + id)
+                            .collect(Collectors.joining(" or "));
+            tell(
+                    standbys.isEmpty(),
+                    standbys.isEmpty()
+                            ? "has no synchronous standby; no standby is promoted automatically until one has caught up"
+                            : "has its commits confirmed by " + standbys);
+        }
+    }
+
+    private void tell(boolean warning, String text) {
+        if (!text.equals(told)) {
+            told = text;
+            cluster.tell(warning, "backend " + backend + " " + text);
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        hurry();
+    }
+}

@@ -1,0 +1,79 @@
+package org.pgwatchdog.replication.rules;
+
+import java.util.Collections;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// What the cluster remembers about its database across failures. A majority stores each version before it takes effect.
+///
+/// The record states one fact: every acknowledged commit is on `primary` and, unless `standbys` is empty, also on at least
+/// one of `standbys`. For example, if A is the primary and the standbys are B and C, a failover needs either A, or both B
+/// and C.
+///
+/// @param version increases with each change
+/// @param primary the backend that is the primary or is about to be promoted; negative if the record is not in use
+/// @param timeline the timeline of that backend when the record was written
+/// @param standbys the backends that may confirm commits; empty if a commit may be on the primary alone
+/// @param replaced the former primaries, as long as `primary` has not yet written the record itself
+public record ClusterRecord(
+        long version, int primary, long timeline, Set<Integer> standbys, Set<Integer> replaced) {
+    /// The record of a cluster that has never written one.
+    public static final ClusterRecord NONE = new ClusterRecord(0, -1, 0, Set.of(), Set.of());
+
+    /// Stands for a record that could not be read.
+    public static final ClusterRecord UNKNOWN = new ClusterRecord(-1, -1, 0, Set.of(), Set.of());
+
+    public ClusterRecord {
+        standbys = Collections.unmodifiableSet(new TreeSet<>(standbys));
+        replaced = Collections.unmodifiableSet(new TreeSet<>(replaced));
+    }
+
+    public boolean isInUse() {
+        return primary >= 0;
+    }
+
+    public boolean isUnknown() {
+        return version < 0;
+    }
+
+    /// Whether the record remains true while these standbys confirm commits. An empty set stands for commits that need no
+    /// confirmation.
+    boolean allows(Set<Integer> confirming) {
+        return standbys.isEmpty() || (!confirming.isEmpty() && standbys.containsAll(confirming));
+    }
+
+    /// The next version, written on behalf of a running primary.
+    public ClusterRecord writtenBy(int backend, long itsTimeline, Set<Integer> confirming) {
+        return new ClusterRecord(version + 1, backend, itsTimeline, confirming, Set.of());
+    }
+
+    /// The next version, which must be stored before this standby is promoted.
+    ///
+    /// @param names the `application_name` of each backend
+    public ClusterRecord promoting(Report successor, Map<Integer, String> names) {
+        int backend = successor.backend();
+        Set<Integer> others = new TreeSet<>(names.keySet());
+        others.remove(backend);
+        Set<Integer> confirming =
+                SynchronousStandbys.of(successor.server().synchronousNames()).backends(names);
+        boolean commitsWillWait =
+                !confirming.isEmpty()
+                        && others.containsAll(confirming)
+                        && !successor.has(Details.Flag.CHECKPOINTER_BUSY);
+        Set<Integer> former = new TreeSet<>(replaced);
+        former.add(primary);
+        former.remove(backend);
+        return new ClusterRecord(
+                version + 1,
+                backend,
+                Math.max(timeline, successor.timeline()),
+                commitsWillWait ? others : Set.of(),
+                former);
+    }
+
+    /// The next version after `replication_synchronous` has been turned off.
+    ClusterRecord retired() {
+        return new ClusterRecord(version + 1, -1, 0, Set.of(), Set.of());
+    }
+}

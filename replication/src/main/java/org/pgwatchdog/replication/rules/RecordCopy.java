@@ -1,0 +1,151 @@
+package org.pgwatchdog.replication.rules;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// One member's copy of the [ClusterRecord], with the rules of an acceptor in single-value Paxos.
+///
+/// A writer first obtains a promise for its ballot from a majority, computes the new record from the latest one among their
+/// answers, and then has a majority accept the result. Requests have the same form as copies: see [#READ], [#promise] and
+/// [#proposal].
+///
+/// @param promised the member refuses requests with a lower ballot
+/// @param accepted the ballot with which `record` was written
+public record RecordCopy(Ballot promised, Ballot accepted, ClusterRecord record) {
+    /// The copy of a member that has never stored a record, or has lost its copy.
+    public static final RecordCopy BLANK =
+            new RecordCopy(Ballot.ZERO, Ballot.ZERO, ClusterRecord.NONE);
+
+    /// The request that changes nothing.
+    public static final RecordCopy READ = BLANK;
+
+    private static final String BALLOT = "(\\d{1,18})-(\\d{1,18})";
+    private static final String BACKENDS = "((?:\\d{1,3},){0,127}\\d{1,3}|)";
+    private static final Pattern FORM =
+            Pattern.compile(
+                    "p=%1$s\\.a=%1$s\\.v=(\\d{1,18})\\.primary=(-1|\\d{1,3})\\.tli=(\\d{1,10})\\.standbys=%2$s\\.replaced=%2$s"
+                            .formatted(BALLOT, BACKENDS));
+
+    /// Identifies one attempt to write the record.
+    ///
+    /// @param nonce distinguishes attempts that have chosen the same round
+    public record Ballot(long round, long nonce) implements Comparable<Ballot> {
+        static final Ballot ZERO = new Ballot(0, 0);
+
+        @Override
+        public int compareTo(Ballot other) {
+            return round != other.round
+                    ? Long.compare(round, other.round)
+                    : Long.compare(nonce, other.nonce);
+        }
+    }
+
+    /// The request for a promise.
+    public static RecordCopy promise(Ballot ballot) {
+        return new RecordCopy(ballot, Ballot.ZERO, ClusterRecord.NONE);
+    }
+
+    /// The request to accept a record.
+    public static RecordCopy proposal(Ballot ballot, ClusterRecord record) {
+        return new RecordCopy(ballot, ballot, record);
+    }
+
+    /// The copy after this request. The member must store it durably, and then answers with it.
+    public RecordCopy after(RecordCopy request) {
+        if (request.promised.compareTo(promised) < 0) {
+            return this;
+        }
+        return request.isBlank() ? new RecordCopy(request.promised, accepted, record) : request;
+    }
+
+    /// Whether this answer shows that the member has granted that request.
+    public boolean grants(RecordCopy request) {
+        return request.isBlank()
+                ? promised.equals(request.promised)
+                : accepted.equals(request.accepted);
+    }
+
+    public boolean isBlank() {
+        return accepted.equals(Ballot.ZERO);
+    }
+
+    /// The latest of these answers; empty if they are too few to be sure that no later record has taken effect.
+    ///
+    /// A blank copy may belong to a host that was reinstalled, so it counts only if all members have answered.
+    public static Optional<RecordCopy> latest(Collection<RecordCopy> answers, int members) {
+        boolean enough =
+                answers.size() == members
+                        || isMajority(
+                                answers.stream().filter(one -> !one.isBlank()).count(), members);
+        return answers.stream().max(Comparator.comparing(RecordCopy::accepted)).filter(_ -> enough);
+    }
+
+    /// The record that a reader may assume after it has waited for all members. The first record is written only while all
+    /// members answer, so there is none if a majority has none.
+    public static ClusterRecord assumed(Collection<RecordCopy> answers, int members) {
+        boolean unused =
+                isMajority(answers.size(), members)
+                        && answers.stream().allMatch(RecordCopy::isBlank);
+        return latest(answers, members)
+                .map(RecordCopy::record)
+                .orElse(unused ? ClusterRecord.NONE : ClusterRecord.UNKNOWN);
+    }
+
+    public static boolean isMajority(long count, int members) {
+        return count * 2 > members;
+    }
+
+    /// The form in files, in the witness store and between nodes. It can be part of a file name.
+    public String format() {
+        return "p=%s-%s.a=%s-%s.v=%s.primary=%s.tli=%s.standbys=%s.replaced=%s"
+                .formatted(
+                        promised.round,
+                        promised.nonce,
+                        accepted.round,
+                        accepted.nonce,
+                        record.version(),
+                        record.primary(),
+                        record.timeline(),
+                        list(record.standbys()),
+                        list(record.replaced()));
+    }
+
+    /// Reads the result of [#format]; empty for any other text.
+    public static Optional<RecordCopy> parse(String text) {
+        Matcher form = FORM.matcher(text);
+        if (!form.matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new RecordCopy(
+                        new Ballot(number(form, 1), number(form, 2)),
+                        new Ballot(number(form, 3), number(form, 4)),
+                        new ClusterRecord(
+                                number(form, 5),
+                                (int) number(form, 6),
+                                number(form, 7),
+                                backends(form.group(8)),
+                                backends(form.group(9)))));
+    }
+
+    private static long number(Matcher form, int group) {
+        return Long.parseLong(form.group(group));
+    }
+
+    private static String list(Set<Integer> backends) {
+        return backends.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+
+    private static Set<Integer> backends(String list) {
+        return Stream.of(list.split(",", -1))
+                .filter(id -> !id.isEmpty())
+                .map(Integer::valueOf)
+                .collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,102 @@
+package org.pgwatchdog.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.RecordCopy;
+import org.pgwatchdog.replication.rules.SynchronousMode;
+
+/// The cluster record on three members in memory.
+class RecordStoreTest {
+    private static final ClusterRecord FIRST = ClusterRecord.NONE.writtenBy(0, 1, Set.of(1, 2));
+
+    private final Map<Integer, RecordCopy> copies = new ConcurrentHashMap<>();
+    private final Set<Integer> down = ConcurrentHashMap.newKeySet();
+
+    @Test
+    void firstRecordNeedsAllMembersAndLaterOnesAMajority() {
+        down.add(2);
+        assertThat(store(0).read()).isEqualTo(ClusterRecord.NONE);
+        assertThat(store(0).replace(ClusterRecord.NONE, FIRST)).isEqualTo(ClusterRecord.UNKNOWN);
+
+        writeFirst();
+        down.add(2);
+        ClusterRecord alone = FIRST.writtenBy(0, 1, Set.of());
+        assertThat(store(0).replace(FIRST, alone)).isEqualTo(alone);
+
+        down.add(1);
+        assertThat(store(0).read()).isEqualTo(ClusterRecord.UNKNOWN);
+        assertThat(store(0).replace(alone, FIRST)).isEqualTo(ClusterRecord.UNKNOWN);
+    }
+
+    /// Member 1 has lost its copy, and member 2 has missed the last change. Together they must not pass for a majority.
+    @Test
+    void lostCopyDoesNotCountUntilItIsRepaired() {
+        writeFirst();
+        down.add(2);
+        ClusterRecord alone = store(0).replace(FIRST, FIRST.writtenBy(0, 1, Set.of()));
+        copies.put(2, RecordCopy.proposal(new RecordCopy.Ballot(1, 0), FIRST));
+        copies.remove(1);
+        down.add(0);
+        down.remove(2);
+        assertThat(store(2).read()).isEqualTo(ClusterRecord.UNKNOWN);
+
+        down.clear();
+        assertThat(store(2).read()).isEqualTo(alone);
+
+        await().until(() -> copy(1).record().equals(alone) && copy(2).record().equals(alone));
+    }
+
+    /// The primary begins to commit alone while the leader records its successor.
+    @Test
+    void ofTwoChangesAtTheSameTimeOnlyOneTakesEffect() {
+        writeFirst();
+        for (int round = 0; round < 50; round++) {
+            ClusterRecord before = store(0).replace(ClusterRecord.UNKNOWN, ClusterRecord.UNKNOWN);
+            assertThat(before.isInUse()).isTrue();
+            ClusterRecord alone = before.writtenBy(0, 1, Set.of());
+            ClusterRecord successor = before.writtenBy(1, 1, Set.of(2));
+
+            var ofPrimary = CompletableFuture.supplyAsync(() -> store(0).replace(before, alone));
+            ClusterRecord ofLeader = store(1).replace(before, successor);
+
+            assertThat(List.of(ofPrimary.join(), ofLeader)).isNotEqualTo(List.of(alone, successor));
+        }
+    }
+
+    private void writeFirst() {
+        down.clear();
+        assertThat(store(0).replace(ClusterRecord.NONE, FIRST)).isEqualTo(FIRST);
+        await().until(() -> IntStream.range(0, 3).allMatch(id -> copy(id).record().equals(FIRST)));
+    }
+
+    private RecordCopy copy(int id) {
+        return copies.getOrDefault(id, RecordCopy.BLANK);
+    }
+
+    private RecordStore store(int id) {
+        return new RecordStore(
+                () -> IntStream.range(0, 3).mapToObj(this::member).toList(),
+                () -> copy(id),
+                SynchronousMode.ON);
+    }
+
+    private RecordMember member(int id) {
+        return request -> {
+            if (down.contains(id)) {
+                throw new IOException("member " + id + " is down");
+            }
+            return copies.compute(
+                    id, (_, copy) -> (copy == null ? RecordCopy.BLANK : copy).after(request));
+        };
+    }
+}

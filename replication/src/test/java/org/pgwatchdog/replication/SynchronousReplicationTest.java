@@ -1,0 +1,115 @@
+package org.pgwatchdog.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.pgwatchdog.replication.rules.FailoverLimits;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.SynchronousMode;
+import org.pgwatchdog.replication.rules.Trouble;
+
+/// Real servers with `replication_synchronous`.
+@Execution(ExecutionMode.CONCURRENT)
+class SynchronousReplicationTest {
+    private static final String SETTING = "SHOW synchronous_standby_names";
+
+    private static Trio formed(SynchronousMode mode) throws Exception {
+        Trio trio = new Trio();
+        trio.limits = new FailoverLimits(-1, Duration.ZERO, mode);
+        return trio.form();
+    }
+
+    @Test
+    void primaryGoesOnAloneAndIsThenNotReplacedByAStandby() throws Exception {
+        try (Trio trio = formed(SynchronousMode.ON)) {
+            trio.awaitRecord(0, 1, 2);
+            trio.paused = true;
+            trio.stop(2, "fast");
+            trio.awaitRecord(0, 1);
+            assertThat(trio.sql(0, SETTING)).isEqualTo("ANY 1 (\"db1\")");
+            assertThat(trio.forecast().successor()).isEqualTo(1);
+
+            String receiver = trio.sql(1, "SELECT pid FROM pg_stat_wal_receiver");
+            trio.sh("kill -STOP " + receiver);
+            trio.sql(0, "INSERT INTO written VALUES (1)");
+            trio.awaitRecord(0);
+            assertThat(trio.forecast().obstacle()).contains("has no synchronous standby");
+            trio.stop(0, "immediate");
+            trio.sh("kill -KILL " + receiver);
+            trio.attached.remove(0);
+            trio.primary = -1;
+            trio.loseForGood(0);
+            trio.paused = false;
+
+            trio.until(
+                    "the refusal",
+                    () ->
+                            trio.leader()
+                                    .vacancy()
+                                    .orElse("")
+                                    .contains("a committed row may be only there"));
+            trio.sh("mv d0/global/lost d0/global/pg_control");
+            trio.until(
+                    "a primary",
+                    () ->
+                            trio.report(0).is(Report.State.PRIMARY)
+                                    || trio.report(1).is(Report.State.PRIMARY));
+            assertThat(trio.rows(trio.report(0).is(Report.State.PRIMARY) ? 0 : 1)).isEqualTo("1");
+        }
+    }
+
+    /// As after a power failure of all hosts, when the primary's host does not come back.
+    @Test
+    void majorityThatHasForgottenThePrimaryPromotesAStandby() throws Exception {
+        try (Trio trio = formed(SynchronousMode.ON)) {
+            trio.awaitRecord(0, 1, 2);
+            assertThat(trio.leader().carryOut(Order.of(Order.Kind.SWITCH_OVER, -1, 2)).failure())
+                    .isEqualTo(Trouble.NONE);
+            trio.awaitFollowing(0, 1);
+            trio.awaitRecord(2, 0, 1);
+            trio.sql(2, "INSERT INTO written VALUES (1)");
+            List.of(0, 1, 2).forEach(trio::stopNode);
+            trio.stop(2, "immediate");
+            trio.attached.remove(2);
+            trio.primary = -1;
+
+            List.of(0, 1).forEach(trio::startNode);
+
+            trio.until(
+                    "a primary",
+                    () ->
+                            trio.report(0).is(Report.State.PRIMARY)
+                                    || trio.report(1).is(Report.State.PRIMARY));
+            trio.primary = trio.report(0).is(Report.State.PRIMARY) ? 0 : 1;
+            trio.awaitRecord(trio.primary, 1 - trio.primary);
+            assertThat(trio.rows(trio.primary)).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void strictPrimaryWaitsAndTurningItOffRemovesTheSetting() throws Exception {
+        try (Trio trio = formed(SynchronousMode.STRICT)) {
+            trio.awaitRecord(0, 1, 2);
+            trio.sql(0, "ALTER SYSTEM SET synchronous_standby_names = ''; SELECT pg_reload_conf()");
+            trio.until("the setting again", () -> !trio.sql(0, SETTING).isEmpty());
+            trio.stop(1, "fast");
+            trio.stop(2, "fast");
+
+            assertThat(trio.awaitTrouble(0, Trouble.Code.COMMITS_WAIT).remedy())
+                    .contains("replication_synchronous = 'on'");
+
+            trio.start(1);
+            trio.limits = FailoverLimits.NONE;
+            for (int id : List.of(0, 1)) {
+                trio.stopNode(id);
+                trio.startNode(id);
+            }
+            trio.until("no setting", () -> (trio.sql(0, SETTING) + trio.sql(1, SETTING)).isEmpty());
+            trio.awaitRecord(-1);
+        }
+    }
+}
