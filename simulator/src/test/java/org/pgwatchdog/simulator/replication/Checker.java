@@ -3,10 +3,15 @@ package org.pgwatchdog.simulator.replication;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.RecordCopy;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.rules.Trouble;
 
 /// Holds the rules to their promises. It sees the truth of the world, not the reports. A complaint ends the run.
@@ -18,6 +23,7 @@ final class Checker {
     static final String EXCESSIVE_LOSS = "a failover loses more WAL than the limit";
     static final String KNOWN_PROBLEM = "a server with a known problem is promoted";
     static final String UNCOMPARED_REPLAY = "a former primary replays WAL of another history";
+    static final String UNTRUE_RECORD = "the cluster record is not true";
     static final String NOT_WELL = "not well after the faults";
     static final String SLOT_GROWS = "a slot grows without limit";
 
@@ -230,6 +236,7 @@ final class Checker {
 
     void tick() {
         long now = world.now();
+        storedRecord().ifPresent(this::requireTrue);
         for (SimPostgres database : world.databases) {
             int id = database.id;
             boolean inTouch = database.host.view().inTouch();
@@ -256,6 +263,59 @@ final class Checker {
         }
     }
 
+    /// The record that a majority has with the same ballot.
+    private Optional<ClusterRecord> storedRecord() {
+        List<RecordCopy> copies = world.hosts.stream().map(host -> host.copy).toList();
+        return copies.stream()
+                .filter(copy -> copy.record().isInUse())
+                .filter(copy ->
+                        RecordCopy.isMajority(
+                                copies.stream()
+                                        .filter(it -> it.accepted().equals(copy.accepted()))
+                                        .count(),
+                                copies.size()))
+                .map(RecordCopy::record)
+                .findFirst();
+    }
+
+    private void requireTrue(ClusterRecord record) {
+        for (Branch branch : branches) {
+            Predicate<Integer> has = id -> world.databases.get(id).has(branch, branch.acknowledged);
+            if (branch.acknowledged > 0
+                    && (!has.test(record.primary())
+                            || (!record.standbys().isEmpty()
+                                    && record.standbys().stream().noneMatch(has)))) {
+                throw new Complaint(
+                        UNTRUE_RECORD,
+                        record
+                                + ", commit "
+                                + branch.acknowledged
+                                + " of timeline "
+                                + branch.number);
+            }
+        }
+    }
+
+    /// Commits must not wait for good, and a standby that streams must protect them.
+    private void requireProtection(int primary) {
+        SimPostgres database = world.databases.get(primary);
+        boolean streams = world.databases.stream().anyMatch(one -> one.streamsFrom(primary));
+        boolean isProtected =
+                storedRecord()
+                        .filter(record ->
+                                record.primary() == primary && !record.standbys().isEmpty())
+                        .isPresent();
+        if (streams && !isProtected) {
+            throw new Complaint(NOT_WELL, "no synchronous standby is recorded: " + storedRecord());
+        }
+        if (!streams
+                && world.plan.synchronous() == SynchronousMode.ON
+                && !database.synchronous.running.isEmpty()
+                && storedRecord().filter(record -> record.primary() == primary).isPresent()) {
+            throw new Complaint(NOT_WELL, "commits wait for " + database.synchronous.running);
+        }
+    }
+
     /// The faults are long over.
     void finish() {
         int primary = world.cluster.primary();
@@ -269,6 +329,9 @@ final class Checker {
                 throw new Complaint(NOT_WELL, "there is no primary: " + reason);
             }
             return;
+        }
+        if (world.plan.isManaged()) {
+            requireProtection(primary);
         }
         for (SimPostgres database : world.databases) {
             boolean serves =

@@ -8,6 +8,10 @@ final class Faults {
     static final int LONGEST = 60_000;
 
     private static final List<Kind> KINDS = List.of(Kind.values());
+
+    /// Without the cluster record, a blackout can need an operator.
+    private static final List<Kind> KINDS_WITHOUT_RECORD = KINDS.subList(0, KINDS.size() - 1);
+
     private static final List<Kind> ABRUPT =
             List.of(
                     Kind.CRASH,
@@ -42,7 +46,9 @@ final class Faults {
         MAX_CONNECTIONS_RAISED,
         TYPO_IN_CONFIGURATION,
         CRASH_WITH_SUBTRANSACTIONS,
-        WAL_DISK_HANGS
+        WAL_DISK_HANGS,
+        /// All hosts lose power, and the cluster forgets which backend was the primary.
+        BLACKOUT
     }
 
     Faults(World world) {
@@ -61,7 +67,7 @@ final class Faults {
             int primary = world.cluster.primary();
             boolean hitsPrimary = primary >= 0 && world.chance.below(2) == 0;
             strike(
-                    world.chance.pick(KINDS),
+                    world.chance.pick(world.plan.isManaged() ? KINDS : KINDS_WITHOUT_RECORD),
                     hitsPrimary ? primary : world.chance.below(world.plan.size()));
             world.after(world.chance.between(100, 20_000), this::next);
         }
@@ -97,6 +103,12 @@ final class Faults {
         switch (kind) {
             case CRASH -> database.crash();
             case POWER_LOSS -> losePower(database, length);
+            case BLACKOUT -> {
+                world.databases.stream()
+                        .filter(one -> one.host.powered)
+                        .forEach(one -> losePower(one, world.chance.between(300, length)));
+                world.cluster.forgetPrimary();
+            }
             case CUT -> host.cutUntil = until;
             case ISOLATION -> host.isolatedUntil = until;
             case FREEZE -> host.frozenUntil = Math.max(host.frozenUntil, until);

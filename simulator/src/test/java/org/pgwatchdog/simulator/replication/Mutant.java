@@ -3,6 +3,7 @@ package org.pgwatchdog.simulator.replication;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.rules.Confirmations;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Report.Receiver;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -24,7 +25,15 @@ enum Mutant {
     STARTS_A_FORMER_PRIMARY_WITH_THE_ARCHIVE(Checker.UNCOMPARED_REPLAY),
     NEVER_REWINDS(Checker.NOT_WELL),
     ASKS_FOR_NO_SLOT(Checker.NOT_WELL),
-    KEEPS_ALL_SLOTS(Checker.SLOT_GROWS);
+    KEEPS_ALL_SLOTS(Checker.SLOT_GROWS),
+    IGNORES_THE_RECORD(Checker.UNTRUE_RECORD),
+    STORES_THE_RECORD_ON_ONE_HOST(Checker.UNTRUE_RECORD),
+    OVERWRITES_THE_RECORD(Checker.UNTRUE_RECORD),
+    COMMITS_ALONE_WITHOUT_THE_RECORD(Checker.UNTRUE_RECORD),
+    ADDS_A_STANDBY_WITHOUT_THE_RECORD(Checker.UNTRUE_RECORD),
+    RECORDS_A_STANDBY_BEFORE_IT_HAS_CAUGHT_UP(Checker.UNTRUE_RECORD),
+    DOES_NOT_WAIT_FOR_THE_WAL_SENDERS(Checker.UNTRUE_RECORD),
+    DOES_NOT_WAIT_FOR_THE_CHECKPOINTER(Checker.UNTRUE_RECORD);
 
     /// How the checker's complaint begins.
     final String complaint;
@@ -46,6 +55,30 @@ enum Mutant {
             case PROMOTES_DESPITE_A_KNOWN_PROBLEM -> report.with(Trouble.NONE);
             default -> report;
         };
+    }
+
+    /// Whether it needs a cluster with `replication_synchronous`.
+    boolean needsRecord() {
+        return compareTo(IGNORES_THE_RECORD) >= 0;
+    }
+
+    /// What `SynchronousSet` is told.
+    Confirmations forSynchronousSet(Confirmations own) {
+        return new Confirmations(
+                own.timeline(),
+                own.flushed(),
+                own.setting(),
+                own.checkpointerBusy() && this != DOES_NOT_WAIT_FOR_THE_CHECKPOINTER,
+                own.senders().stream()
+                        .map(one ->
+                                new Confirmations.Sender(
+                                        one.backend(),
+                                        one.streaming(),
+                                        one.confirms() && this != DOES_NOT_WAIT_FOR_THE_WAL_SENDERS,
+                                        this == RECORDS_A_STANDBY_BEFORE_IT_HAS_CAUGHT_UP
+                                                ? own.flushed()
+                                                : one.flushed()))
+                        .toList());
     }
 
     /// What `Upkeep` is told.

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.pgwatchdog.replication.rules.FailoverLimits;
+import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.simulator.Prng;
 
 /// How the cluster of one seed is configured.
@@ -19,6 +20,7 @@ import org.pgwatchdog.simulator.Prng;
 /// @param autoCopy `replication_auto_copy`
 /// @param archive whether all servers share a WAL archive and have a `restore_command`
 /// @param maxLoss `replication_max_loss` in records; negative for no limit
+/// @param synchronous `replication_synchronous`; unless it is off, one standby confirms each commit
 record Plan(
         int size,
         int confirmations,
@@ -27,7 +29,8 @@ record Plan(
         boolean fenced,
         boolean autoCopy,
         boolean archive,
-        int maxLoss) {
+        int maxLoss,
+        SynchronousMode synchronous) {
     /// `replication_slot_limit` in records.
     static final long SLOT_LIMIT = 400;
 
@@ -47,11 +50,32 @@ record Plan(
                 chance.below(2) == 0,
                 chance.below(2) == 0,
                 chance.below(2) == 0,
-                chance.below(4) == 0 ? -1 : chance.below(4));
+                chance.below(4) == 0 ? -1 : chance.below(4),
+                SynchronousMode.OFF);
+    }
+
+    /// A cluster in which pgwatchdog manages `synchronous_standby_names`. It has fencing, because each server has a daemon.
+    static Plan drawManaged(Prng chance) {
+        Plan other = draw(chance);
+        return new Plan(
+                other.size,
+                1,
+                true,
+                IntStream.range(0, other.size).boxed().toList(),
+                true,
+                other.autoCopy,
+                other.archive,
+                other.maxLoss,
+                chance.below(4) == 0 ? SynchronousMode.STRICT : SynchronousMode.ON);
+    }
+
+    boolean isManaged() {
+        return synchronous != SynchronousMode.OFF;
     }
 
     FailoverLimits limits() {
-        return new FailoverLimits(maxLoss * Branch.RECORD_BYTES, Duration.ofSeconds(15));
+        return new FailoverLimits(
+                maxLoss * Branch.RECORD_BYTES, Duration.ofSeconds(15), synchronous);
     }
 
     static String nameOf(int backend) {

@@ -24,7 +24,7 @@ final class ReplicationSeedsTest {
             return;
         }
         int promotions = 0;
-        for (long seed = 0; seed < SEEDS; seed++) {
+        for (long seed = -SEEDS; seed < SEEDS; seed++) {
             World world = new World(seed, Mutant.NONE);
             assertThat(world.run())
                     .as(
@@ -41,6 +41,7 @@ final class ReplicationSeedsTest {
     void isCaught(Mutant mutant) {
         boolean caught =
                 LongStream.range(0, MUTANT_SEEDS_MAX)
+                        .map(seed -> mutant.needsRecord() ? -1 - seed : seed)
                         .mapToObj(seed -> new World(seed, mutant).run().orElse(""))
                         .anyMatch(complaint -> complaint.startsWith(mutant.complaint));
         assertThat(caught).as(mutant.complaint).isTrue();

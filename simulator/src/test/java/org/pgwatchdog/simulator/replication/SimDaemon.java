@@ -15,6 +15,7 @@ final class SimDaemon {
     final SimHost host;
     final Optional<SimKeeper> keeper;
     final SimLeader leader;
+    final SimRecord record;
     private final World world;
 
     Report lastPrimary = Report.of(-1, State.UNKNOWN);
@@ -42,6 +43,10 @@ final class SimDaemon {
                         ? Optional.of(new SimKeeper(world, this))
                         : Optional.empty();
         this.leader = new SimLeader(world, this);
+        this.record = new SimRecord(world, this);
+        if (world.plan.isManaged() && keeper.isPresent()) {
+            new SimSynchronousKeeper(world, this).again(0);
+        }
     }
 
     /// Goes on after that many milliseconds, if it lives; not while it is frozen.
@@ -145,7 +150,7 @@ final class SimDaemon {
         timelines.merge(report.backend(), report.timeline(), Math::max);
     }
 
-    private boolean getsThrough(SimHost target) {
+    boolean getsThrough(SimHost target) {
         return target.equals(host)
                 || (host.isReachable() && target.isReachable() && !world.faults.losesMessage());
     }

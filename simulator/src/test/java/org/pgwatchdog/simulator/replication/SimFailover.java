@@ -7,6 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.pgwatchdog.replication.Order;
+import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
@@ -21,6 +22,7 @@ final class SimFailover {
     private final boolean mayAttach;
     private final long start;
     private Report known = Report.unknown(-1);
+    private ClusterRecord record = ClusterRecord.NONE;
     private long until;
     private Consumer<String> end = _ -> {};
     private SortedMap<Integer, Report> reports = new TreeMap<>();
@@ -53,6 +55,15 @@ final class SimFailover {
     }
 
     private void run() {
+        daemon.record.read(current -> {
+            record = current;
+            succession.recordIs(
+                    world.mutant == Mutant.IGNORES_THE_RECORD ? ClusterRecord.NONE : current);
+            look();
+        });
+    }
+
+    private void look() {
         SimLeader.lookAtAll(
                 world,
                 daemon,
@@ -117,25 +128,7 @@ final class SimFailover {
                     catchUp(backend, source);
                 }
             }
-            case Step.Promote(int backend) -> {
-                world.checker.ordersPromotion(
-                        reports.get(backend),
-                        known.backend() == wish.lost()
-                                        && reports.get(wish.lost()) != null
-                                        && !reports.get(wish.lost()).answers()
-                                ? known
-                                : Report.unknown(-1));
-                long highest =
-                        daemon.timelines.entrySet().stream()
-                                .filter(entry -> entry.getKey() != backend)
-                                .mapToLong(Map.Entry::getValue)
-                                .max()
-                                .orElse(0);
-                daemon.timelines.merge(
-                        backend, Math.max(highest, reports.get(backend).timeline()) + 1, Math::max);
-                order(Order.of(Order.Kind.PROMOTE, backend, (int) highest), this::goOn);
-                world.faults.failoverUnderWay();
-            }
+            case Step.Promote(int backend) -> recordAndPromote(backend);
             case Step.Attach(int backend) ->
                     world.cluster.request(
                             daemon,
@@ -149,6 +142,47 @@ final class SimFailover {
                             });
             case Step.Wait _ -> goOn(false);
         }
+    }
+
+    private void recordAndPromote(int backend) {
+        if (!record.isInUse()) {
+            promote(backend);
+            return;
+        }
+        ClusterRecord next = record.promoting(reports.get(backend), world.plan.names());
+        daemon.record.replace(
+                record,
+                next,
+                stored -> {
+                    world.log("leader " + daemon.host.id + " has " + stored);
+                    if (stored.equals(next)) {
+                        record = next;
+                        succession.recordIs(next);
+                        promote(backend);
+                    } else {
+                        goOn(false);
+                    }
+                });
+    }
+
+    private void promote(int backend) {
+        world.checker.ordersPromotion(
+                reports.get(backend),
+                known.backend() == wish.lost()
+                                && reports.get(wish.lost()) != null
+                                && !reports.get(wish.lost()).answers()
+                        ? known
+                        : Report.unknown(-1));
+        long highest =
+                daemon.timelines.entrySet().stream()
+                        .filter(entry -> entry.getKey() != backend)
+                        .mapToLong(Map.Entry::getValue)
+                        .max()
+                        .orElse(0);
+        daemon.timelines.merge(
+                backend, Math.max(highest, reports.get(backend).timeline()) + 1, Math::max);
+        order(Order.of(Order.Kind.PROMOTE, backend, (int) highest), this::goOn);
+        world.faults.failoverUnderWay();
     }
 
     private void order(Order order, Consumer<Boolean> then) {

@@ -2,6 +2,7 @@ package org.pgwatchdog.simulator.replication;
 
 import java.util.Optional;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.RecordCopy;
 
 /// One host: its power, its network and its daemon. The last host has no database. Times are milliseconds.
 final class SimHost {
@@ -19,6 +20,9 @@ final class SimHost {
 
     long slowUntil;
     Optional<SimDaemon> daemon = Optional.empty();
+
+    /// Its copy of the cluster record, which survives a power failure.
+    RecordCopy copy = RecordCopy.BLANK;
 
     /// What its daemon has heard of the cluster's decisions.
     ClusterView heard = ClusterView.OUT_OF_TOUCH;

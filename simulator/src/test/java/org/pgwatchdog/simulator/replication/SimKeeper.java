@@ -184,7 +184,8 @@ final class SimKeeper {
                                                         world.plan.names(),
                                                         world.plan.limits(),
                                                         daemon.host.view(),
-                                                        reports.values())
+                                                        reports.values(),
+                                                        daemon.host.copy.record())
                                                 .isReady();
                                 if (ready) {
                                     database.crash();

@@ -16,6 +16,7 @@ import org.pgwatchdog.replication.rules.Report.Activity;
 import org.pgwatchdog.replication.rules.Report.Receiver;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Slots;
+import org.pgwatchdog.replication.rules.SynchronousSet;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.WalHistory;
 
@@ -35,6 +36,8 @@ final class SimPostgres {
 
     /// For each standby with a slot, the record from which the log is kept.
     final SortedMap<Integer, Long> slots = new TreeMap<>();
+
+    final SimSynchronousCommit synchronous;
 
     Phase phase = Phase.RUNNING;
     Branch branch;
@@ -103,6 +106,13 @@ final class SimPostgres {
         this.host = host;
         this.id = host.id;
         this.branch = branch;
+        this.synchronous =
+                new SimSynchronousCommit(
+                        world,
+                        this,
+                        world.plan.isManaged()
+                                ? SynchronousSet.standbySetting(id, world.plan.names())
+                                : world.synchronousNames);
     }
 
     boolean answers() {
@@ -140,6 +150,7 @@ final class SimPostgres {
             streaming = false;
             return;
         }
+        synchronous.takeUp();
         if (standby) {
             if (!isBlocked() && !needsRestart) {
                 replayed = Math.min(end, replayed + world.chance.below(12));
@@ -165,7 +176,9 @@ final class SimPostgres {
 
     private void commit() {
         Plan plan = world.plan;
-        if (plan.confirmations() > 0) {
+        if (plan.isManaged()) {
+            world.checker.acknowledged(this, synchronous.acknowledged());
+        } else if (plan.confirmations() > 0) {
             long[] confirmed = new long[plan.any() ? plan.size() : plan.confirmations()];
             int count = 0;
             for (int listed : plan.listed()) {
@@ -184,7 +197,7 @@ final class SimPostgres {
         }
     }
 
-    private boolean canReceiveFrom(SimPostgres other) {
+    boolean canReceiveFrom(SimPostgres other) {
         return host.carriesReplication() && other.host.carriesReplication() && other.answers();
     }
 
@@ -341,6 +354,7 @@ final class SimPostgres {
             hasClients &= !standby;
             if (!diskFull && !isMisconfigured() && !(withArchive && refusesArchivedTimeline())) {
                 awaitsRestart = false;
+                synchronous.restart();
                 phase = Phase.RUNNING;
                 replayed = standby ? Math.max(checkpoint, end - 100) : end;
                 knowsItsEnd = !standby;
@@ -425,8 +439,7 @@ final class SimPostgres {
                 standby ? State.STANDBY : State.PRIMARY,
                 SYSTEM_ID,
                 new WalPosition(branch.number, position * RECORD_BYTES),
-                new Report.Server(
-                        17, replayed * RECORD_BYTES, receiver, world.synchronousNames, kept),
+                new Report.Server(17, replayed * RECORD_BYTES, receiver, synchronous.running, kept),
                 Trouble.NONE,
                 details());
     }
@@ -439,6 +452,7 @@ final class SimPostgres {
         flags.put(Flag.RELOAD_FAILS, isMisconfigured());
         flags.put(Flag.WRITING_WAL, !standby && world.now() < stalledUntil);
         flags.put(Flag.CHECKPOINT_DUE, !standby && checkpointDue);
+        flags.put(Flag.CHECKPOINTER_BUSY, standby && synchronous.isCheckpointerBusy());
         flags.values().removeIf(set -> !set);
         return new Details(
                         branch.ends(),

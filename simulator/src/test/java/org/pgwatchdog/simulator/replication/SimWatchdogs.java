@@ -65,6 +65,13 @@ final class SimWatchdogs {
         electionAt = world.now() + world.chance.between(100, 4000);
     }
 
+    /// All nodes have restarted.
+    void forgetPrimary() {
+        loseLeader();
+        failing = false;
+        primary = -1;
+    }
+
     void tick() {
         if (leader.isPresent() && !leads(leader.get())) {
             loseLeader();

@@ -42,9 +42,10 @@ final class World {
     private final long[] servedAt;
     private String lastLine = "";
 
+    /// @param seed a negative one is for a cluster with `replication_synchronous`
     World(long seed, Mutant mutant) {
         this.chance = new Prng(seed);
-        this.plan = Plan.draw(chance);
+        this.plan = seed < 0 ? Plan.drawManaged(chance) : Plan.draw(chance);
         this.mutant = mutant;
         this.synchronousNames = plan.synchronousNames();
         this.slots = new Slots(plan.names().keySet(), Plan.SLOT_LIMIT * Branch.RECORD_BYTES);

@@ -1,0 +1,113 @@
+package org.pgwatchdog.simulator.replication;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Confirmations;
+import org.pgwatchdog.replication.rules.SynchronousSet;
+import org.pgwatchdog.replication.rules.SynchronousSet.Step;
+
+/// Runs the real [SynchronousSet] for one database, as `SynchronousKeeper` does.
+final class SimSynchronousKeeper {
+    private static final long CALM = 2000;
+    private static final long BRIEF = 100;
+
+    private final World world;
+    private final SimDaemon daemon;
+    private final SimPostgres database;
+    private Optional<SynchronousSet> rules = Optional.empty();
+    private ClusterView refreshedFor = ClusterView.OUT_OF_TOUCH;
+
+    SimSynchronousKeeper(World world, SimDaemon daemon) {
+        this.world = world;
+        this.daemon = daemon;
+        this.database = world.databases.get(daemon.host.id);
+    }
+
+    void again(long pause) {
+        daemon.after(pause, this::round);
+    }
+
+    private void round() {
+        ClusterView view = daemon.host.view();
+        if (view.inTouch() && !view.equals(refreshedFor)) {
+            daemon.record.read(_ -> {});
+        }
+        refreshedFor = view;
+        if ((view.inTouch() && view.primary() != database.id) || !database.isPrimary()) {
+            rules = Optional.empty();
+            asStandby(view);
+            again(CALM);
+            return;
+        }
+        if (!database.answers()) {
+            again(CALM);
+            return;
+        }
+        Confirmations own = world.mutant.forSynchronousSet(database.synchronous.observe());
+        Duration now = Duration.ofMillis(world.now());
+        SynchronousSet current =
+                rules.filter(one -> one.timeline() == own.timeline())
+                        .orElseGet(() ->
+                                new SynchronousSet(
+                                        database.id,
+                                        world.plan.synchronous(),
+                                        world.plan.names(),
+                                        now,
+                                        own));
+        rules = Optional.of(current);
+        take(current, current.next(now, view, own));
+    }
+
+    private void asStandby(ClusterView view) {
+        ClusterRecord record = daemon.host.copy.record();
+        if (record.isInUse()
+                && record.primary() != database.id
+                && view.primary() >= 0
+                && database.streamsFrom(view.primary())) {
+            database.synchronous.configure(
+                    SynchronousSet.standbySetting(database.id, world.plan.names()));
+        }
+    }
+
+    private void take(SynchronousSet current, Step step) {
+        if (!(step instanceof Step.Rest)) {
+            world.log("primary " + database.id + ": " + step);
+        }
+        switch (step) {
+            case Step.Rest(boolean briefly) -> again(briefly ? BRIEF : CALM);
+            case Step.Store(ClusterRecord expected, ClusterRecord next) -> {
+                if (isSkipped(expected, next)) {
+                    current.stored(next);
+                    again(0);
+                    return;
+                }
+                daemon.record.replace(
+                        expected,
+                        next,
+                        result -> {
+                            world.log("primary " + database.id + " has " + result);
+                            current.stored(result);
+                            again(result.isUnknown() ? CALM : 0);
+                        });
+            }
+            case Step.Configure(String setting) -> {
+                database.synchronous.configure(setting);
+                again(BRIEF);
+            }
+            case Step.Checkpoint _, Step.Release _ -> again(BRIEF);
+        }
+    }
+
+    /// These mutants change the setting without the record.
+    private boolean isSkipped(ClusterRecord expected, ClusterRecord next) {
+        if (expected.standbys().isEmpty()) {
+            return false;
+        }
+        return next.standbys().isEmpty()
+                ? world.mutant == Mutant.COMMITS_ALONE_WITHOUT_THE_RECORD
+                : world.mutant == Mutant.ADDS_A_STANDBY_WITHOUT_THE_RECORD
+                        && !expected.standbys().containsAll(next.standbys());
+    }
+}
