@@ -46,6 +46,7 @@ import org.pgwatchdog.daemon.placement.LocalServers;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.reach.Suspects;
+import org.pgwatchdog.daemon.record.RecordMembers;
 import org.pgwatchdog.daemon.replication.ManagedReplication;
 import org.pgwatchdog.daemon.replication.OrderJson;
 import org.pgwatchdog.daemon.restart.RestartMark;
@@ -114,6 +115,7 @@ public final class Daemon {
     private final ConfigReload reload;
     private final LocalKey localKey;
     private final KeyOrders orders;
+    private final RecordMembers records;
     private final NodeBridge bridge;
     private final FencedDatabases databases;
     private final InterfaceMonitor interfaces;
@@ -148,6 +150,7 @@ public final class Daemon {
         this.suspects = new Suspects(this::clusterNow, notices, escalation::warmUp);
         this.localKey = localKeyOf(options);
         this.orders = new KeyOrders(this::peerOrders, localKey);
+        this.records = new RecordMembers(settings, orders);
         var commands = new OperatorCommands();
         ControlHandler controlHandler = new ControlHandler(commands);
         this.bridge =
@@ -161,7 +164,7 @@ public final class Daemon {
                                 clock,
                                 notices,
                                 commands,
-                                () -> orders),
+                                records),
                         controlHandler);
         this.databases =
                 new FencedDatabases(
@@ -555,6 +558,7 @@ public final class Daemon {
                     stack.lifecheck()::close,
                     interfaces::close,
                     bridge::close,
+                    records::close,
                     databases::close,
                     listeners::close,
                     nodeHistory::close,

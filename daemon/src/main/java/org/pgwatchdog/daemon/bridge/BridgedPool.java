@@ -34,8 +34,8 @@ import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.PoolRole;
 import org.pgwatchdog.daemon.control.ControlAnswer;
-import org.pgwatchdog.daemon.peer.PeerOrders;
 import org.pgwatchdog.daemon.placement.SilentHosts;
+import org.pgwatchdog.daemon.record.RecordMembers;
 import org.pgwatchdog.daemon.replication.ManagedReplication;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.wire.pcp.PcpNode;
@@ -63,7 +63,7 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
     /// @param core gives the core an event; false if the core refuses it
     /// @param snapshot returns the core's snapshot
     /// @param clock the core's clock
-    /// @param peers the way for orders about the databases of other nodes
+    /// @param peers the way for orders about the databases of other nodes, and to the cluster record
     /// @param commandsRan is told when the operator's commands for an event have run
     public record Node(
             Predicate<Event> core,
@@ -72,7 +72,7 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
             Supplier<MonotonicTime> clock,
             NoticeLog notices,
             Orders orders,
-            Supplier<PeerOrders> peers) {}
+            RecordMembers peers) {}
 
     /// Commands of other nodes for this daemon.
     public interface Orders {

@@ -3,15 +3,18 @@ package org.pgwatchdog.daemon.files;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -47,6 +50,19 @@ public final class OwnFiles {
         try (var in = Channels.newInputStream(open(file, Set.of(StandardOpenOption.READ)))) {
             return in.readNBytes(bytesMax);
         }
+    }
+
+    /// Gives a file its new content in one step. When this returns, the content survives a power failure.
+    public static void replace(Path file, String text) throws IOException {
+        Path next = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(next);
+        try (FileChannel out =
+                open(next, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE))) {
+            Channels.newOutputStream(out).write(text.getBytes(StandardCharsets.UTF_8));
+            out.force(false);
+        }
+        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        syncDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent()));
     }
 
     /// Waits until the names in a directory are on the disk, so that they survive a power failure.

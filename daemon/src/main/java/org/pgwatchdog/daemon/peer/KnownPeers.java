@@ -1,21 +1,14 @@
 package org.pgwatchdog.daemon.peer;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -124,20 +117,8 @@ public final class KnownPeers implements AutoCloseable {
     private void write() {
         StringBuilder text = new StringBuilder(HEADER).append('\n');
         kinds.forEach((name, kind) -> text.append(name + " " + kind.word() + "\n"));
-        ByteBuffer bytes = StandardCharsets.UTF_8.encode(text.toString());
-        Path next = file.resolveSibling(file.getFileName() + ".new");
         try {
-            Files.deleteIfExists(next);
-            try (FileChannel out =
-                    OwnFiles.open(
-                            next, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE))) {
-                while (bytes.hasRemaining()) {
-                    out.write(bytes);
-                }
-                out.force(false);
-            }
-            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-            OwnFiles.syncDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+            OwnFiles.replace(file, text.toString());
         } catch (IOException e) {
             LOG.warn(
                     "could not write {}, so after a restart each peer may connect without TLS until it has used TLS again: {}",

@@ -15,7 +15,7 @@ import org.pgwatchdog.bridge.pool.HookAccess;
 import org.pgwatchdog.bridge.pool.PoolBridge;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
-import org.pgwatchdog.daemon.peer.PeerOrders;
+import org.pgwatchdog.daemon.record.RecordMembers;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.Order;
@@ -37,10 +37,10 @@ public final class ManagedReplication implements AutoCloseable {
     /// What it needs of its node.
     ///
     /// @param snapshot the cluster as the core sees it now
-    /// @param peers asked for only after [#start]
+    /// @param peers gets orders only after [#start]
     public record Node(
             Supplier<CompletableFuture<ClusterSnapshot>> snapshot,
-            Supplier<PeerOrders> peers,
+            RecordMembers peers,
             NoticeLog notices) {}
 
     /// @param keyFile `.pgpoolkey`, which decrypts `AES…` passwords
@@ -67,7 +67,7 @@ public final class ManagedReplication implements AutoCloseable {
 
     /// Returns at once.
     public void start() {
-        node.peers().get().answerBy(this::reply);
+        node.peers().answerBy(this::reply);
         replication.start();
     }
 

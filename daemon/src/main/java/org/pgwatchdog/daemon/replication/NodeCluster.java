@@ -31,8 +31,10 @@ import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.placement.BackendHosts;
 import org.pgwatchdog.replication.Cluster;
 import org.pgwatchdog.replication.Order;
+import org.pgwatchdog.replication.RecordMember;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.RecordCopy;
 
 /// The cluster of watchdogs, as replication sees it from a running node. Thread-safe.
 final class NodeCluster implements Cluster {
@@ -192,7 +194,6 @@ final class NodeCluster implements Cluster {
             try {
                 byte[] reply =
                         node.peers()
-                                .get()
                                 .order(
                                         id,
                                         OrderJson.bytes(OrderJson.of(order)),
@@ -247,6 +248,21 @@ final class NodeCluster implements Cluster {
     private static Optional<String> refusal(CompletionStage<PoolBridge.Answer> coming) {
         PoolBridge.Answer answer = coming.toCompletableFuture().join();
         return answer.done() ? Optional.empty() : Optional.of(answer.text());
+    }
+
+    @Override
+    public List<RecordMember> recordMembers() {
+        Optional<ClusterSnapshot> now = snapshot();
+        return node.peers()
+                .all(id ->
+                        now.flatMap(it -> it.node(id.value()))
+                                .filter(one -> one.kind() == NodeSnapshot.Kind.PGWATCHDOG)
+                                .isPresent());
+    }
+
+    @Override
+    public RecordCopy localRecord() {
+        return node.peers().local();
     }
 
     @Override

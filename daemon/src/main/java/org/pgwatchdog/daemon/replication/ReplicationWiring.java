@@ -13,6 +13,7 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.PrimaryFence;
 import org.pgwatchdog.replication.ReplicationPlan;
 import org.pgwatchdog.replication.rules.FailoverLimits;
+import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.session.PoolPassword;
 
 /// Makes what the module `replication` needs from the settings.
@@ -48,7 +49,14 @@ public final class ReplicationWiring {
     /// The operator's limits for automatic failovers.
     static FailoverLimits limitsOf(WatchdogSettings settings) {
         FailoverLimitSettings limits = settings.failoverLimits();
-        return new FailoverLimits(limits.maxLossBytes(), limits.stallTimeout());
+        return new FailoverLimits(
+                limits.maxLossBytes(),
+                limits.stallTimeout(),
+                switch (settings.synchronous()) {
+                    case OFF -> SynchronousMode.OFF;
+                    case ON -> SynchronousMode.ON;
+                    case STRICT -> SynchronousMode.STRICT;
+                });
     }
 
     /// The databases of this host, by their numbers. Looks names up, so it blocks.

@@ -8,12 +8,18 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.conf.WitnessSettings;
 import org.pgwatchdog.core.model.WitnessRecord;
+import org.pgwatchdog.replication.rules.RecordCopy;
 
 /// The record in the witness store of a configuration. Thread-safe; calls block.
 ///
 /// Before its first use the store must pass a trial: some that speak the protocol of S3 accept a condition and ignore it.
 public final class WitnessStore implements AutoCloseable {
     private static final String RECORD = "record";
+
+    /// Names the format of the cluster record's copy.
+    private static final String COPY_PREFIX = "pgwatchdog-1.";
+
+    private static final int EXCHANGE_ATTEMPTS = 3;
 
     private final Opener opener;
     private final String trial;
@@ -65,6 +71,34 @@ public final class WitnessStore implements AutoCloseable {
                 Optional.of(version).filter(it -> !it.equals(WitnessRecord.NO_VERSION));
         Optional<String> written = tried().replace(RECORD, known, text.format(record));
         return written.isPresent() ? new Entry(true, written.get(), record) : read();
+    }
+
+    /// Acts as a member of the cluster record, in a register of its own. The writer applies the member's rules, and the
+    /// condition of the write makes that one step.
+    public RecordCopy exchange(RecordCopy request) throws IOException {
+        String name = "database-" + text.cluster();
+        for (int attempt = 0; attempt < EXCHANGE_ATTEMPTS; attempt++) {
+            Optional<Registers.Value> found = tried().read(name);
+            RecordCopy before = found.isEmpty() ? RecordCopy.BLANK : copyIn(name, found.get());
+            RecordCopy after = before.after(request);
+            String next = COPY_PREFIX + after.format() + "." + UUID.randomUUID();
+            if (after.equals(before)
+                    || tried().replace(name, found.map(Registers.Value::version), next)
+                            .isPresent()) {
+                return after;
+            }
+        }
+        throw new IOException(name + " is being changed by the other node");
+    }
+
+    private static RecordCopy copyIn(String name, Registers.Value value) throws IOException {
+        return Optional.of(value.text())
+                .filter(line -> line.startsWith(COPY_PREFIX))
+                .map(line ->
+                        line.substring(COPY_PREFIX.length()).replaceFirst("\\.[0-9a-f-]{36}$", ""))
+                .flatMap(RecordCopy::parse)
+                .orElseThrow(() ->
+                        new IOException(name + " was not written by this release of pgwatchdog"));
     }
 
     /// Why a call has failed, for people. The message of some exceptions is only the name of a file.

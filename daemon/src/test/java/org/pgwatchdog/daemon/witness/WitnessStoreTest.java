@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
@@ -33,6 +34,8 @@ import org.pgwatchdog.bridge.conf.WitnessSettings;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.VoteRecord;
 import org.pgwatchdog.core.model.WitnessRecord;
+import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.RecordCopy;
 
 /// The record in a real directory, and in a bucket of the stand-in.
 class WitnessStoreTest {
@@ -128,6 +131,21 @@ class WitnessStoreTest {
 
         assertThat(store.replace(version, RECORD))
                 .isEqualTo(new WitnessStore.Entry(false, version, RECORD));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void storeKeepsACopyOfTheClusterRecordBesideItsVote(boolean bucket) throws IOException {
+        ClusterRecord record = new ClusterRecord(3, 1, 2, Set.of(0), Set.of(0));
+        RecordCopy proposal =
+                RecordCopy.proposal(new RecordCopy.Ballot(4, Integer.MAX_VALUE), record);
+        assertThat(store(bucket).exchange(RecordCopy.READ)).isEqualTo(RecordCopy.BLANK);
+
+        assertThat(store(bucket).exchange(proposal)).isEqualTo(proposal);
+
+        assertThat(store(bucket).exchange(RecordCopy.promise(new RecordCopy.Ballot(3, 0))))
+                .isEqualTo(proposal);
+        assertThat(store(bucket).read().record()).isEqualTo(WitnessRecord.NONE);
     }
 
     @Test

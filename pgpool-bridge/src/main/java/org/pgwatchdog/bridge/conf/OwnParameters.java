@@ -21,6 +21,7 @@ final class OwnParameters {
                             AwsSection.OWN,
                             BridgeSection.OWN,
                             ReplicationSettings.OWN,
+                            SynchronousSetting.OWN,
                             FailoverLimitSettings.OWN)
                     .flatMap(List::stream)
                     .toList();

@@ -66,6 +66,11 @@ public record WatchdogSettings(
         return FailoverLimitSettings.of(values());
     }
 
+    /// Whether pgwatchdog manages synchronous replication.
+    public SynchronousSetting synchronous() {
+        return SynchronousSetting.of(values());
+    }
+
     /// Which peers may connect without TLS.
     public PeerTlsMode peerTls() {
         return PeerTlsMode.of(values());

@@ -64,6 +64,20 @@ class FailoverLimitSettingsTest {
         assertThat(ignored("replication_max_loss = -1\nreplication_stall_timeout = 0\n")).isEmpty();
     }
 
+    @Test
+    void synchronousReplicationIsOffByDefaultAndNeedsManagedReplication() throws IOException {
+        String strict = "replication_synchronous = Strict\n";
+
+        assertThat(ConfFiles.loaded(directory, ON).synchronous()).isEqualTo(SynchronousSetting.OFF);
+        assertThat(ConfFiles.loaded(directory, ON + strict).synchronous())
+                .isEqualTo(SynchronousSetting.STRICT);
+        assertThat(ignored(strict)).hasSize(1);
+        assertThat(ConfFiles.problems(directory, ON + "replication_synchronous = quorum\n"))
+                .singleElement()
+                .asString()
+                .contains("'off', 'on', 'strict'");
+    }
+
     private List<String> ignored(String lines) throws IOException {
         var loaded =
                 (SettingsResult.Loaded) ConfFiles.load(directory, ConfFiles.THREE_NODES + lines);

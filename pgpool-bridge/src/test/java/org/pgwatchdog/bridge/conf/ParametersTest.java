@@ -151,6 +151,7 @@ class ParametersTest {
                     replication_stall_timeout | 0  | 1min  | -1   | x
                     backend_weight0         | 0    | 0.5   | -1   | 1e9
                     peer_tls                | auto | Optional | on | 1
+                    replication_synchronous | off  | Strict | 1   | quorum
                     process_management_strategy | lazy | Aggressive | hard | 1
                     watchdog_protocol       | 3    | 4     | 5    | v4
                     """)

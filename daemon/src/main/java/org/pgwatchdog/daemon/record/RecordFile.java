@@ -1,0 +1,85 @@
+package org.pgwatchdog.daemon.record;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import org.pgwatchdog.daemon.files.OwnFiles;
+import org.pgwatchdog.replication.RecordMember;
+import org.pgwatchdog.replication.rules.RecordCopy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// This node's copy of the cluster record, in `state_dir`. Thread-safe.
+///
+/// The file has the line `pgwatchdog record 1`, and one line in the form of [RecordCopy#format].
+final class RecordFile implements RecordMember {
+    private static final Logger LOG = LoggerFactory.getLogger(RecordFile.class);
+    private static final String HEADER = "pgwatchdog record 1";
+    private static final int FILE_BYTES_MAX = 4096;
+
+    /// How long a request waits for an earlier write. If the disk hangs, later requests fail instead of accumulating.
+    private static final long LOCK_SECONDS = 2;
+
+    private final Path file;
+    private final ReentrantLock writing = new ReentrantLock();
+    private volatile RecordCopy copy = RecordCopy.BLANK;
+
+    /// Reads the file. One that cannot be used counts as a lost copy, which the other members replace.
+    ///
+    /// @param wdPort the node's `wd_port<N>`, because several nodes may share a directory
+    RecordFile(Path stateDirectory, int wdPort) {
+        this.file = stateDirectory.resolve("pgwatchdog-" + wdPort + ".record");
+        try {
+            copy = parse(new String(OwnFiles.read(file, FILE_BYTES_MAX), StandardCharsets.UTF_8));
+        } catch (NoSuchFileException _) {
+            LOG.debug("{} does not exist yet", file);
+        } catch (IOException e) {
+            LOG.warn(
+                    "could not read {}, so this node takes the cluster record from the others: {}",
+                    file,
+                    e.getMessage());
+        }
+    }
+
+    private static RecordCopy parse(String text) throws IOException {
+        List<String> lines = text.lines().toList();
+        return Optional.of(lines)
+                .filter(_ -> lines.size() == 2 && lines.getFirst().equals(HEADER))
+                .flatMap(_ -> RecordCopy.parse(lines.getLast()))
+                .orElseThrow(() -> new IOException("it is not in the format \"" + HEADER + "\""));
+    }
+
+    /// The copy as it is on the disk. Returns at once.
+    RecordCopy copy() {
+        return copy;
+    }
+
+    @Override
+    public RecordCopy exchange(RecordCopy request) throws IOException {
+        RecordCopy before = copy;
+        if (before.after(request).equals(before)) {
+            return before;
+        }
+        try {
+            if (!writing.tryLock(LOCK_SECONDS, TimeUnit.SECONDS)) {
+                throw new IOException("an earlier write of " + file + " has not ended");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the daemon is stopping", e);
+        }
+        try {
+            RecordCopy next = copy.after(request);
+            OwnFiles.replace(file, HEADER + "\n" + next.format() + "\n");
+            copy = next;
+            return next;
+        } finally {
+            writing.unlock();
+        }
+    }
+}
