@@ -109,7 +109,6 @@ class NewClusterIT {
                                 + command
                                 + "; }");
             }
-            sh(id, "echo app:TEXTsecret >>/etc/pgpool2/pool_passwd");
         }
 
         awaitCluster(0);
@@ -129,11 +128,45 @@ class NewClusterIT {
                 .containsPattern("\nroles +ok")
                 .contains("wd_authkey is weak");
         production.assertHostFilesAreUnchanged();
+        awaitStatus(status -> status.contains("no acknowledged commit would be lost"));
+    }
+
+    @Test
+    @Order(2)
+    void clientsVerifyTheCertificateAndANewPasswordAppliesAtOnce() {
+        machines.get(1)
+                .write(
+                        "/tmp/roots.crt",
+                        ALL.stream()
+                                .map(id -> sh(id, "cat /etc/pgpool2/pgpool-server.crt"))
+                                .collect(Collectors.joining()));
+        String verified = hosts.vip() + " sslmode=verify-full sslrootcert=/tmp/roots.crt";
+        machines.get(0).runAs("postgres", "psql", "-c", "CREATE USER web PASSWORD 'old'").orThrow();
+        Await.until(
+                "the user on all servers",
+                STEP,
+                () ->
+                        Optional.of(logIn(verified, 9999, "web", "old"))
+                                .filter(done -> done.exit() != 0)
+                                .map(Command::errors));
+        assertThat(logIn(hosts.vip() + " sslmode=disable", 9999, "web", "old").errors())
+                .contains("pool_passwd");
+
+        machines.get(0).runAs("postgres", "psql", "-c", "ALTER USER web PASSWORD 'new'").orThrow();
+
+        assertThat(logIn(verified, 9999, "web", "old").errors()).contains("authentication failed");
+        Await.until(
+                "the new password on all servers",
+                STEP,
+                () ->
+                        Optional.of(logIn(verified, 9999, "web", "new"))
+                                .filter(done -> done.exit() != 0)
+                                .map(Command::errors));
     }
 
     /// Debian's pool_hba.conf trusts local users, and with the method `password` Pgpool-II can pass a password on.
     @Test
-    @Order(2)
+    @Order(3)
     void privilegedRoleCannotLogInThroughPgpool() {
         String password = sh(1, "cat " + PASSWORD_FILE).strip();
         assertThat(logIn("pg1", 5432, "pgwatchdog", password).exit()).isZero();
@@ -163,7 +196,7 @@ class NewClusterIT {
 
     /// The later steps fail over, rewind, copy and restart with the new key and password.
     @Test
-    @Order(3)
+    @Order(4)
     void keyAndPasswordChangeWhileAClientWrites() {
         String old = sh(0, "cat " + PASSWORD_FILE).strip();
         Command split = machines.get(1).run(STEP, "pgwatchdog", "setup", "--authkey", "another");
@@ -211,7 +244,7 @@ class NewClusterIT {
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     void killedPrimaryIsReplacedAndComesBackInItsUnit() {
         awaitRows();
 
@@ -225,7 +258,7 @@ class NewClusterIT {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void switchoverOfABusyPrimaryWithAHangingArchiveLeavesNoGap() {
         int old = primary();
         production.setArchiveHangs(old, true);
@@ -245,7 +278,7 @@ class NewClusterIT {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     void standbyWithAFullDiskIsNamedAndComesBackWhenThereIsRoom() {
         sh(
                 2,
@@ -275,7 +308,7 @@ class NewClusterIT {
     }
 
     @Test
-    @Order(7)
+    @Order(8)
     void emptyHostGetsACopy() {
         sh(1, "systemctl stop " + UNIT + "; rm -r " + DATA + "/* " + TABLESPACE + "/*");
         awaitStatus(status -> status.contains("pgwatchdog database copy 1"));
@@ -290,7 +323,7 @@ class NewClusterIT {
 
     /// As a reboot stops and starts them.
     @Test
-    @Order(8)
+    @Order(9)
     void primarysHostGoesDownUnannouncedAndThenAllDo() {
         String services = " pgwatchdog pgpool2 " + UNIT;
         sh(0, "systemctl stop" + services);
@@ -308,7 +341,7 @@ class NewClusterIT {
     }
 
     @Test
-    @Order(9)
+    @Order(10)
     void busyPrimaryThatCrashesWithUnsentWalIsRewound() {
         int old = primary();
         production.makeBusy(old);
@@ -320,7 +353,7 @@ class NewClusterIT {
                 """
                 cd /; sql() { runuser -u postgres -- psql -XAtc "$1"; }
                 kill -STOP $(sql 'SELECT pid FROM pg_stat_replication')
-                sql 'INSERT INTO written SELECT generate_series(-1000, -1)'
+                sql 'SET synchronous_commit = local; INSERT INTO written SELECT generate_series(-1000, -1)'
                 systemctl kill -s KILL %s
                 """
                         .formatted(UNIT));
@@ -336,8 +369,21 @@ class NewClusterIT {
 
     /// As the `failover_command` of a native watchdog, and a script after it.
     @Test
-    @Order(10)
+    @Order(11)
     void commandsDoTheSameWithoutDaemons() {
+        ALL.forEach(id ->
+                sh(
+                        id,
+                        "sed -i /^replication_synchronous/d /etc/pgwatchdog/pgwatchdog.conf; systemctl restart pgwatchdog"));
+        Await.until(
+                "asynchronous replication",
+                STEP,
+                () ->
+                        ALL.stream()
+                                .map(id -> sh(id, "cat " + DATA + "/postgresql.auto.conf"))
+                                .filter(text -> text.contains("synchronous_standby_names"))
+                                .findFirst());
+        awaitCluster(primary());
         int old = primary();
         int next = (old + 1) % ALL.size();
         int third = (old + 2) % ALL.size();

@@ -74,6 +74,18 @@ final class SetupCommand implements Callable<Integer> {
     private @Nullable String primary;
 
     @Option(
+            names = "--asynchronous",
+            description =
+                    "With --primary: commits do not wait for a standby, and a failover can lose the last ones.")
+    private boolean asynchronous;
+
+    @Option(
+            names = "--load-balance",
+            description =
+                    "With --primary: read queries also go to the standbys, where they can miss rows that were just committed.")
+    private boolean balancesLoad;
+
+    @Option(
             names = "--nodes",
             paramLabel = "HOST",
             split = ",",
@@ -178,6 +190,11 @@ final class SetupCommand implements Callable<Integer> {
     }
 
     private SetupRequest request() throws IOException {
+        if (primary == null && (asynchronous || balancesLoad)) {
+            throw new CommandLine.ParameterException(
+                    Objects.requireNonNull(spec).commandLine(),
+                    "--asynchronous and --load-balance are for a new cluster, and need --primary");
+        }
         Optional<String> given = key();
         return new SetupRequest(
                 root.toAbsolutePath().normalize(),
@@ -192,7 +209,9 @@ final class SetupCommand implements Callable<Integer> {
                         managesReplication || editsPostgres || primary != null,
                         editsPostgres || updatesRoles,
                         updatesRoles,
-                        Optional.ofNullable(primary).map(String::strip)),
+                        Optional.ofNullable(primary).map(String::strip),
+                        asynchronous,
+                        balancesLoad),
                 Optional.ofNullable(witnessStore));
     }
 }

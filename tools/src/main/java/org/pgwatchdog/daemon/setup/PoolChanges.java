@@ -61,7 +61,9 @@ final class PoolChanges {
             edit.set(IN_TURNS, "on");
             edit.set(LIFE, "0");
         }
-        if (mode != BridgeSettings.Mode.OFF && !isShort(value(SEARCH))) {
+        if (mode != BridgeSettings.Mode.OFF
+                && !isShort(value(SEARCH))
+                && !more.containsKey(SEARCH)) {
             // If only this pgpool loses contact to the primary, it serves no clients for this time.
             edit.set(SEARCH, "10");
         }

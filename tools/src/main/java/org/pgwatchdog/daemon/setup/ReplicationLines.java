@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pgwatchdog.bridge.conf.FailoverLimitSettings;
+import org.pgwatchdog.bridge.conf.SynchronousSetting;
 import org.pgwatchdog.core.model.BackendStatuses;
 
 /// The lines of the configuration that `manage_replication` needs. For a new cluster they include the backends: one on the
@@ -16,12 +17,19 @@ final class ReplicationLines {
     private final SetupRequest request;
     private final RoleLines roles;
     private final Map<String, String> forPool = new LinkedHashMap<>();
+    private final ClientDefaults clients;
 
     ReplicationLines(Configuration conf, Host host, SetupRequest request, RoleLines roles) {
         this.roles = roles;
         this.conf = conf;
         this.host = host;
         this.request = request;
+        this.clients = new ClientDefaults(conf, request, forPool);
+    }
+
+    /// What a new cluster needs for its clients, after [#addTo].
+    ClientDefaults clients() {
+        return clients;
     }
 
     /// The values for pgpool's own file, in their order, after [#addTo].
@@ -102,6 +110,8 @@ final class ReplicationLines {
         if (conf.text("connect_timeout").isEmpty()) {
             forPool.put("connect_timeout", "3000");
         }
+        clients.choose(found.getFirst());
+        synchronous(own, nodes);
         if (conf.text("bridge_mode").isEmpty()) {
             own.add("bridge_mode", mode(), "pgwatchdog notices a failure sooner than pgpool does");
             own.add(
@@ -109,6 +119,19 @@ final class ReplicationLines {
                     "3",
                     "a PostgreSQL that hangs is replaced; one that restarts is not");
             own.add("health_check_max_retries", "2", "");
+        }
+    }
+
+    private void synchronous(OwnFile own, List<String> nodes) {
+        boolean hasThirdVote =
+                nodes.size() >= SynchronousSetting.NODES_MIN || WitnessLines.isThere(conf, request);
+        if (request.replication().asynchronous()) {
+            own.require(SynchronousSetting.NAME, "off", "as --asynchronous says");
+        } else if (hasThirdVote && conf.value(SynchronousSetting.NAME).isEmpty()) {
+            own.add(
+                    SynchronousSetting.NAME,
+                    "on",
+                    "no automatic failover loses an acknowledged commit");
         }
     }
 

@@ -8,5 +8,12 @@ import java.util.Optional;
 /// @param editsPostgres whether to give PostgreSQL what it lacks
 /// @param updatesRoles whether to move an existing cluster to the roles that a new cluster with this key would have
 /// @param primary of a new cluster: the node whose database the others copy
+/// @param asynchronous whether a new cluster gets asynchronous replication
+/// @param balancesLoad whether a new cluster sends read queries to the standbys
 public record ReplicationRequest(
-        boolean wanted, boolean editsPostgres, boolean updatesRoles, Optional<String> primary) {}
+        boolean wanted,
+        boolean editsPostgres,
+        boolean updatesRoles,
+        Optional<String> primary,
+        boolean asynchronous,
+        boolean balancesLoad) {}

@@ -134,6 +134,7 @@ public final class Setup {
         fence(fencing.files(result.settings()));
         report.add("");
         poolFiles(result.settings(), login, replication.forPool());
+        clientFiles(replication.clients(), nodes.get(node.id()), result.settings());
         return finish(
                 result,
                 "the configuration of node " + node.id() + " of " + nodes.size() + " is usable");
@@ -175,6 +176,16 @@ public final class Setup {
                         .map(conf.poolFile()::resolveSibling)
                         .anyMatch(change.file()::equals);
         return isUsual ? change : change.by(reader);
+    }
+
+    private void clientFiles(ClientDefaults clients, String name, WatchdogSettings settings)
+            throws IOException {
+        report.addAll(clients.report());
+        if (request.editsPool()) {
+            List<String> names =
+                    Stream.concat(Stream.of(name), settings.vip().delegateIp().stream()).toList();
+            files.addAll(clients.files(names, secret()));
+        }
     }
 
     private void fence(List<FileChange> units) throws IOException {

@@ -1,0 +1,141 @@
+package org.pgwatchdog.daemon.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// What `setup` chooses for a new cluster, and only for a new one.
+class SetupDefaultsTest {
+    private static final String MODE = "backend_clustering_mode = 'streaming_replication'\n";
+    private static final String PACKAGED_RULES =
+            "# TYPE  DATABASE\r\nlocal\tall  all  trust\r\nhost all all ::1/128 trust # IPv6\r\n";
+    private static final String THREE = "--nodes=127.0.0.1,192.0.2.8,192.0.2.9";
+    private static final String TWO = "--nodes=127.0.0.1,192.0.2.8";
+    private static final String PRIMARY = "--primary=127.0.0.1";
+
+    @TempDir Path root;
+
+    private Path pool;
+    private Path rules;
+    private Path own;
+
+    @BeforeEach
+    void install() throws IOException {
+        pool = write("etc/pgpool2/pgpool.conf", MODE);
+        rules = write("etc/pgpool2/pool_hba.conf", PACKAGED_RULES);
+        own = root.resolve("etc/pgwatchdog/pgwatchdog.conf");
+        write("proc/41/cmdline", "/usr/sbin/pgpool\0-n\0-f\0" + pool + "\0");
+        write("proc/41/cgroup", "0::/system.slice/pgpool2.service\n");
+        write("var/lib/pgsql/data/postmaster.pid", "77\n/var/lib/pgsql/data\n1\n5432\n/tmp\n*\n");
+    }
+
+    @Test
+    void newClusterIsSynchronousAndServesLikeOneServer() throws Exception {
+        setup(0, THREE, PRIMARY);
+
+        assertThat(own).content().contains("replication_synchronous = 'on'");
+        assertThat(pool)
+                .content()
+                .contains(
+                        "load_balance_mode = off",
+                        "connection_cache = off",
+                        "num_init_children = 46",
+                        "reserved_connections = 1",
+                        "search_primary_node_timeout = 3",
+                        "ssl_cert = '/etc/pgpool2/pgpool-server.crt'",
+                        "enable_pool_hba = on");
+        assertThat(rules).content().contains("hostssl").doesNotContain("trust");
+        assertThat(Files.getPosixFilePermissions(pool.resolveSibling("pgpool-server.key")))
+                .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        try (InputStream in = Files.newInputStream(pool.resolveSibling("pgpool-server.crt"))) {
+            var certificate =
+                    (X509Certificate)
+                            CertificateFactory.getInstance("X.509").generateCertificate(in);
+            certificate.verify(certificate.getPublicKey());
+            certificate.checkValidity();
+            assertThat(certificate.getSubjectAlternativeNames()).contains(List.of(7, "127.0.0.1"));
+        }
+        assertThat(setup(0, THREE, PRIMARY)).doesNotContain("written:");
+    }
+
+    @Test
+    void optionsChooseAsynchronousReplicationAndLoadBalancing() {
+        assertThat(setup(2, THREE, "--asynchronous")).contains("need --primary");
+
+        setup(0, THREE, PRIMARY, "--asynchronous", "--load-balance");
+
+        assertThat(own).content().containsPattern("replication_synchronous = '?off");
+        assertThat(pool).content().contains("load_balance_mode = on", "delay_threshold = 1048576");
+    }
+
+    @Test
+    void twoNodesWithoutAThirdVoteStayAsynchronous() {
+        setup(0, TWO, PRIMARY);
+
+        assertThat(own).content().doesNotContain("replication_synchronous");
+    }
+
+    @Test
+    void settingsAndRulesOfTheOperatorStay() throws IOException {
+        Files.writeString(pool, MODE + "num_init_children = 7\nload_balance_mode = on\n");
+        Files.writeString(rules, "host all all 10.0.0.0/8 md5\n");
+
+        setup(0, THREE, PRIMARY);
+
+        assertThat(pool)
+                .content()
+                .containsOnlyOnce("num_init_children")
+                .contains("num_init_children = 7", "load_balance_mode = on")
+                .doesNotContain("enable_pool_hba");
+        assertThat(rules).hasContent("host all all 10.0.0.0/8 md5\n");
+    }
+
+    @Test
+    void existingClusterKeepsItsBehavior() throws IOException {
+        Files.writeString(
+                pool,
+                MODE
+                        + "backend_hostname0 = '192.0.2.9'\nbackend_port0 = 5432\n"
+                        + "backend_hostname1 = '192.0.2.8'\nbackend_port1 = 5432\n");
+
+        setup(0, THREE, "--manage-replication");
+
+        assertThat(own).content().doesNotContain("replication_synchronous");
+        assertThat(pool).content().doesNotContain("ssl", "load_balance_mode", "connection_cache");
+        assertThat(rules).hasContent(PACKAGED_RULES);
+    }
+
+    /// @return what it has printed
+    private String setup(int exitCode, String... options) {
+        Stream<String> common =
+                Stream.of("setup", "--root", root.toString(), "--edit-pgpool", "--authkey=a key");
+        StringWriter out = new StringWriter();
+        PrintWriter printer = new PrintWriter(out, true);
+        int exit =
+                Commands.commandLine()
+                        .setOut(printer)
+                        .setErr(printer)
+                        .execute(Stream.concat(common, Stream.of(options)).toArray(String[]::new));
+        assertThat(exit).as("%s", out).isEqualTo(exitCode);
+        return out.toString();
+    }
+
+    private Path write(String name, String text) throws IOException {
+        Path file = root.resolve(name);
+        Files.createDirectories(file.getParent());
+        return Files.writeString(file, text);
+    }
+}
