@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -269,8 +270,8 @@ public final class Replication implements AutoCloseable {
     }
 
     private boolean hasSettled() {
-        List<Report.State> now =
-                databases.lookAtAll().values().stream().map(Report::state).toList();
+        Collection<Report> reports = databases.lookAtAll().values();
+        List<Report.State> now = reports.stream().map(Report::state).toList();
         if (!now.equals(states)) {
             states = now;
             statesSince = System.nanoTime();
@@ -279,7 +280,10 @@ public final class Replication implements AutoCloseable {
         // fencing then resumes no primary.
         boolean hostIsMissing =
                 databases.records().local().isInUse()
-                        && plan.backends().stream().anyMatch(id -> !cluster.isHostAlive(id));
+                        && reports.stream()
+                                .anyMatch(one ->
+                                        one.is(Report.State.UNKNOWN)
+                                                && !cluster.isHostAlive(one.backend()));
         return lost >= 0 || hostIsMissing || Pace.since(statesSince).compareTo(VACANCY) >= 0;
     }
 

@@ -62,7 +62,8 @@ class SynchronousReplicationTest {
         }
     }
 
-    /// As after a power failure of all hosts, when the primary's host does not come back.
+    /// As after a power failure of all hosts, when the primary's host does not come back. Each look at that server takes
+    /// longer than one attempt to fill the vacancy may.
     @Test
     void majorityThatHasForgottenThePrimaryPromotesAStandby() throws Exception {
         try (Trio trio = formed(SynchronousMode.ON)) {
@@ -73,17 +74,21 @@ class SynchronousReplicationTest {
             trio.awaitRecord(2, 0, 1);
             trio.sql(2, "INSERT INTO written VALUES (1)");
             List.of(0, 1, 2).forEach(trio::stopNode);
-            trio.stop(2, "immediate");
+            trio.sh("kill -STOP $(head -n 1 d2/postmaster.pid)");
             trio.attached.remove(2);
             trio.primary = -1;
 
-            List.of(0, 1).forEach(trio::startNode);
+            try {
+                List.of(0, 1).forEach(trio::startNode);
+                trio.until(
+                        "a primary",
+                        () ->
+                                trio.report(0).is(Report.State.PRIMARY)
+                                        || trio.report(1).is(Report.State.PRIMARY));
+            } finally {
+                trio.sh("kill -CONT $(head -n 1 d2/postmaster.pid)");
+            }
 
-            trio.until(
-                    "a primary",
-                    () ->
-                            trio.report(0).is(Report.State.PRIMARY)
-                                    || trio.report(1).is(Report.State.PRIMARY));
             trio.primary = trio.report(0).is(Report.State.PRIMARY) ? 0 : 1;
             trio.awaitRecord(trio.primary, 1 - trio.primary);
             assertThat(trio.rows(trio.primary)).isEqualTo("1");
