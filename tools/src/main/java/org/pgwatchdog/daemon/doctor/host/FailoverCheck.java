@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.bridge.conf.FailoverLimitSettings;
+import org.pgwatchdog.bridge.conf.SynchronousSetting;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 
@@ -18,7 +19,8 @@ final class FailoverCheck {
     private FailoverCheck() {}
 
     /// @param status the running daemon's status
-    static List<CheckFinding> findings(Optional<Status> status, FailoverLimitSettings limits) {
+    static List<CheckFinding> findings(
+            Optional<Status> status, FailoverLimitSettings limits, SynchronousSetting synchronous) {
         if (status.isEmpty()) {
             return skipped("needs the running daemon, which predicts the failover").alone();
         }
@@ -42,11 +44,17 @@ final class FailoverCheck {
                             warning.remedy()));
         }
         // A forecast that is not ready may know nothing about the primary's settings.
-        if (forecast.ready() && !forecast.synchronous() && limits.maxLossBytes() < 0) {
+        boolean mayLoseCommits = forecast.ready() && !forecast.synchronous();
+        if (mayLoseCommits && synchronous != SynchronousSetting.OFF) {
+            findings.add(
+                    warn(
+                            "replication_synchronous is set, but commits do not wait for a standby",
+                            "start all nodes, set the parameter on each one with manage_replication, and check synchronous_commit in PostgreSQL"));
+        } else if (mayLoseCommits && limits.maxLossBytes() < 0) {
             findings.add(
                     warn(
                             "replication is asynchronous, and an automatic failover may lose any amount of WAL",
-                            "set replication_max_loss on each node, for example to 1MB, or set synchronous_standby_names in PostgreSQL"));
+                            "set replication_max_loss on each node, for example to 1MB, or set replication_synchronous = on"));
         }
         return findings;
     }

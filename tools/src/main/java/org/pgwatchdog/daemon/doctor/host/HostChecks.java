@@ -137,6 +137,10 @@ public final class HostChecks {
                         settings.replication().managed(),
                         "manage_replication is off",
                         "failover",
-                        _ -> FailoverCheck.findings(daemon.status(), settings.failoverLimits())));
+                        _ ->
+                                FailoverCheck.findings(
+                                        daemon.status(),
+                                        settings.failoverLimits(),
+                                        settings.synchronous())));
     }
 }

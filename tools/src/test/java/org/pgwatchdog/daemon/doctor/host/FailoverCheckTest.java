@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pgwatchdog.bridge.conf.FailoverLimitSettings;
+import org.pgwatchdog.bridge.conf.SynchronousSetting;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.Result;
@@ -29,6 +30,22 @@ class FailoverCheckTest {
                 .allMatch(one ->
                         one.result() == Result.WARN
                                 && one.remedy().contains("replication_max_loss"));
+    }
+
+    @Test
+    void synchronousReplicationThatHasNotTakenEffectIsReported() {
+        Status status = Status.of(JsonParser.parseString("{failover:{ready:true,successor:1}}"));
+
+        assertThat(
+                        FailoverCheck.findings(
+                                Optional.of(status),
+                                new FailoverLimitSettings(0, Duration.ZERO),
+                                SynchronousSetting.ON))
+                .filteredOn(CheckFinding::isBad)
+                .singleElement()
+                .extracting(CheckFinding::text)
+                .asString()
+                .startsWith("replication_synchronous is set");
     }
 
     @Test
@@ -57,7 +74,9 @@ class FailoverCheckTest {
                 .containsExactly(Result.SKIPPED);
         assertThat(
                         FailoverCheck.findings(
-                                Optional.empty(), new FailoverLimitSettings(-1, Duration.ZERO)))
+                                Optional.empty(),
+                                new FailoverLimitSettings(-1, Duration.ZERO),
+                                SynchronousSetting.OFF))
                 .extracting(CheckFinding::result)
                 .containsExactly(Result.SKIPPED);
     }
@@ -65,6 +84,7 @@ class FailoverCheckTest {
     private static List<CheckFinding> findings(String status, long limit) {
         return FailoverCheck.findings(
                 Optional.of(Status.of(JsonParser.parseString(status))),
-                new FailoverLimitSettings(limit, Duration.ZERO));
+                new FailoverLimitSettings(limit, Duration.ZERO),
+                SynchronousSetting.OFF);
     }
 }
