@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.pgwatchdog.bridge.conf.FailoverLimitSettings;
+import org.pgwatchdog.bridge.conf.PgpoolConf;
 import org.pgwatchdog.bridge.conf.SynchronousSetting;
 import org.pgwatchdog.core.model.BackendStatuses;
 
@@ -65,6 +66,7 @@ final class ReplicationLines {
         if (isNew()) {
             newCluster(own, nodes);
         } else {
+            refuseOptionsOfANewCluster();
             dataDirectories(own);
         }
         roles.addTo(own, forPool, isNew());
@@ -119,6 +121,23 @@ final class ReplicationLines {
                     "3",
                     "a PostgreSQL that hangs is replaced; one that restarts is not");
             own.add("health_check_max_retries", "2", "");
+        }
+    }
+
+    /// The command that has created the cluster may be repeated, but its options must not be ignored.
+    private void refuseOptionsOfANewCluster() throws SetupRefusal {
+        if (request.replication().asynchronous()
+                && !conf.text(SynchronousSetting.NAME).map(PgpoolConf::isOff).orElse(true)) {
+            throw new SetupRefusal(
+                    "--asynchronous does not change an existing cluster; set "
+                            + SynchronousSetting.NAME
+                            + " = off on each node");
+        }
+        if (request.replication().balancesLoad()
+                && conf.poolValue("load_balance_mode").map(PgpoolConf::isOff).orElse(false)) {
+            throw new SetupRefusal(
+                    "--load-balance does not change an existing cluster; set load_balance_mode = on in "
+                            + conf.poolFile());
         }
     }
 

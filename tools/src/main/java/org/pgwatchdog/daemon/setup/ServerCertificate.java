@@ -93,7 +93,10 @@ record ServerCertificate(String certificate, String key) {
 
     private static GeneralName name(String text) {
         boolean isAddress = NetUtil.isValidIpV4Address(text) || NetUtil.isValidIpV6Address(text);
-        return new GeneralName(isAddress ? GeneralName.iPAddress : GeneralName.dNSName, text);
+        // A certificate has no place for the zone of an IPv6 address.
+        return isAddress
+                ? new GeneralName(GeneralName.iPAddress, text.replaceFirst("%.*", ""))
+                : new GeneralName(GeneralName.dNSName, text);
     }
 
     private static String pem(String label, byte[] der) {

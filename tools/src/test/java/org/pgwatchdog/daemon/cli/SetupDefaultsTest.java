@@ -46,7 +46,7 @@ class SetupDefaultsTest {
     void newClusterIsSynchronousAndServesLikeOneServer() throws Exception {
         setup(0, THREE, PRIMARY);
 
-        assertThat(own).content().contains("replication_synchronous = 'on'");
+        assertThat(own).content().contains("replication_synchronous = on");
         assertThat(pool)
                 .content()
                 .contains(
@@ -69,6 +69,9 @@ class SetupDefaultsTest {
             assertThat(certificate.getSubjectAlternativeNames()).contains(List.of(7, "127.0.0.1"));
         }
         assertThat(setup(0, THREE, PRIMARY)).doesNotContain("written:");
+        assertThat(setup(2, THREE, PRIMARY, "--asynchronous"))
+                .contains("replication_synchronous = off");
+        assertThat(setup(2, THREE, PRIMARY, "--load-balance")).contains("load_balance_mode = on");
     }
 
     @Test
