@@ -53,9 +53,7 @@ final class SimRecord {
                         return;
                     }
                     ClusterRecord current = latest.get().record();
-                    boolean blind =
-                            world.mutant == Mutant.OVERWRITES_THE_RECORD && !expected.isUnknown();
-                    propose(ballot, current.equals(expected) || blind ? next : current, then);
+                    propose(ballot, current.equals(expected) ? next : current, then);
                 });
     }
 
