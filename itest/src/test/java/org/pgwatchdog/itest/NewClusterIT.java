@@ -142,24 +142,23 @@ class NewClusterIT {
                                 .collect(Collectors.joining()));
         String verified = hosts.vip() + " sslmode=verify-full sslrootcert=/tmp/roots.crt";
         machines.get(0).runAs("postgres", "psql", "-c", "CREATE USER web PASSWORD 'old'").orThrow();
-        Await.until(
-                "the user on all servers",
-                STEP,
-                () ->
-                        Optional.of(logIn(verified, 9999, "web", "old"))
-                                .filter(done -> done.exit() != 0)
-                                .map(Command::errors));
+        awaitLogin(verified, "web", "old");
         assertThat(logIn(hosts.vip() + " sslmode=disable", 9999, "web", "old").errors())
                 .contains("pool_passwd");
 
         machines.get(0).runAs("postgres", "psql", "-c", "ALTER USER web PASSWORD 'new'").orThrow();
 
         assertThat(logIn(verified, 9999, "web", "old").errors()).contains("authentication failed");
+        awaitLogin(verified, "web", "new");
+    }
+
+    /// Pgpool-II logs in to every server, so the login succeeds only when all of them have the password.
+    private void awaitLogin(String host, String user, String password) {
         Await.until(
-                "the new password on all servers",
+                "the password '" + password + "' on all servers",
                 STEP,
                 () ->
-                        Optional.of(logIn(verified, 9999, "web", "new"))
+                        Optional.of(logIn(host, 9999, user, password))
                                 .filter(done -> done.exit() != 0)
                                 .map(Command::errors));
     }

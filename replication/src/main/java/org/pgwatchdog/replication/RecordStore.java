@@ -153,7 +153,7 @@ final class RecordStore {
         return replies;
     }
 
-    /// Each member has its own limit on threads, so that one whose disk hangs does not affect the others.
+    /// The thread limit applies to each member separately, so a member with a stalled disk cannot block requests to the others.
     private static CompletableFuture<RecordCopy> send(
             RecordMember member, int index, RecordCopy request) {
         CompletableFuture<RecordCopy> reply = new CompletableFuture<>();

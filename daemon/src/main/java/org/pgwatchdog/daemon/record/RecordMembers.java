@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class RecordMembers implements PeerOrders, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecordMembers.class);
 
-    /// Distinguishes a request from an order for a database, which is a JSON object.
+    /// Marks a request for the cluster record. Database commands use the same channel, and are JSON objects.
     private static final String PREFIX = "record ";
 
     private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
@@ -96,12 +96,13 @@ public final class RecordMembers implements PeerOrders, AutoCloseable {
         if (!text.startsWith(PREFIX)) {
             return otherOrders.apply(peer, order);
         }
-        Optional<RecordCopy> request = RecordCopy.parse(text.substring(PREFIX.length()));
+        Optional<RecordCopy> request =
+                RecordCopy.parse(text.substring(PREFIX.length())).filter(this::takesPart);
+        if (request.isEmpty()) {
+            return new byte[0];
+        }
         try {
-            return bytes(
-                    request.filter(this::takesPart).isPresent()
-                            ? file.exchange(request.orElseThrow()).format()
-                            : "");
+            return bytes(file.exchange(request.get()).format());
         } catch (IOException e) {
             LOG.warn("could not store the cluster record: {}", e.toString());
             return new byte[0];

@@ -73,8 +73,8 @@ public final class WitnessStore implements AutoCloseable {
         return written.isPresent() ? new Entry(true, written.get(), record) : read();
     }
 
-    /// Acts as a member of the cluster record, in a register of its own. The writer applies the member's rules, and the
-    /// condition of the write makes that one step.
+    /// Acts as a member of the cluster record, in a register of its own. The caller's node evaluates the request, and a
+    /// conditional write makes the update atomic.
     public RecordCopy exchange(RecordCopy request) throws IOException {
         String name = "database-" + text.cluster();
         for (int attempt = 0; attempt < EXCHANGE_ATTEMPTS; attempt++) {

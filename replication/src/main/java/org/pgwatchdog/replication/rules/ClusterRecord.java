@@ -53,8 +53,7 @@ public record ClusterRecord(
     /// @param names the `application_name` of each backend
     public ClusterRecord promoting(Report successor, Map<Integer, String> names) {
         int backend = successor.backend();
-        Set<Integer> others = new TreeSet<>(names.keySet());
-        others.remove(backend);
+        Set<Integer> others = SynchronousStandbys.candidates(backend, names);
         Set<Integer> confirming =
                 SynchronousStandbys.of(successor.server().synchronousNames()).backends(names);
         boolean commitsWillWait =

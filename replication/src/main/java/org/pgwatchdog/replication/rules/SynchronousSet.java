@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Manages `synchronous_standby_names` on one primary, for one timeline. It names one step at a time, in an order that keeps
+/// Manages `synchronous_standby_names` on one primary, for one timeline. Each call of [#next] returns one action. Their order keeps
 /// the [ClusterRecord] true at every moment.
 ///
 /// The record is widened *before* the setting, and narrowed *after* it. Suppose that A is the primary, B and C confirm its
@@ -79,7 +79,7 @@ public final class SynchronousSet {
         this.backend = backend;
         this.mode = mode;
         this.names = new TreeMap<>(names);
-        this.others = othersThan(backend, names);
+        this.others = SynchronousStandbys.candidates(backend, names);
         this.timeline = first.timeline();
         SynchronousStandbys found = SynchronousStandbys.of(first.setting());
         this.listed = new TreeSet<>(others);
@@ -89,22 +89,11 @@ public final class SynchronousSet {
 
     /// The setting for a standby. With it, the first commits after a promotion wait for any other backend.
     public static String standbySetting(int backend, Map<Integer, String> names) {
-        return SynchronousStandbys.anyOf(othersThan(backend, names), names);
-    }
-
-    private static Set<Integer> othersThan(int backend, Map<Integer, String> names) {
-        Set<Integer> others = new TreeSet<>(names.keySet());
-        others.remove(backend);
-        return others;
+        return SynchronousStandbys.anyOf(SynchronousStandbys.candidates(backend, names), names);
     }
 
     public long timeline() {
         return timeline;
-    }
-
-    /// The record as it is known here.
-    public ClusterRecord record() {
-        return record;
     }
 
     /// Takes the outcome of [Step.Store].
@@ -179,12 +168,10 @@ public final class SynchronousSet {
             writtenAt = now;
             listed = wanted;
             phase = Phase.WRITTEN;
-            goal = NO_GOAL;
             return new Step.Configure(setting);
         }
         if (!running || wanted.equals(record.standbys())) {
             phase = Phase.WRITTEN;
-            goal = NO_GOAL;
             return new Step.Rest(!running || selection.isInDoubt());
         }
         return narrow(now, own);
@@ -204,6 +191,7 @@ public final class SynchronousSet {
                 } else if (own.senders().stream()
                         .allMatch(one -> !one.confirms() || listed.contains(one.backend()))) {
                     phase = Phase.IN_EFFECT;
+                    goal = NO_GOAL;
                 }
             }
             case IN_EFFECT -> {
@@ -218,7 +206,6 @@ public final class SynchronousSet {
 
     private Step store(Set<Integer> standbys) {
         phase = Phase.WRITTEN;
-        goal = NO_GOAL;
         return new Step.Store(record, record.writtenBy(backend, timeline, standbys));
     }
 

@@ -45,6 +45,13 @@ public record SynchronousStandbys(int count, Set<String> names) {
         return names.contains("*") || names.contains(name.toLowerCase(Locale.ROOT));
     }
 
+    /// The backends that can be synchronous standbys of this primary, which are all the others.
+    static Set<Integer> candidates(int primary, Map<Integer, String> names) {
+        Set<Integer> others = new TreeSet<>(names.keySet());
+        others.remove(primary);
+        return others;
+    }
+
     /// The setting with which any one of these backends confirms a commit; empty if there are none.
     ///
     /// @param names the `application_name` of each backend

@@ -40,6 +40,8 @@ final class PoolChecks {
     private static final String POOL_FILE = "pgpool.conf";
     private static final Set<String> EVERY_ADDRESS = Set.of("*", "0.0.0.0", "::");
     private static final Set<String> ON = Set.of("on", "true", "yes", "1");
+    private static final String REMEDY_IF_FULL =
+            "see who is connected (pcp_proc_info); raise num_init_children, or end idle clients by client_idle_limit";
     private static final String FOLLOW_PRIMARY = "follow_primary_command";
     private static final String ON_SHUTDOWN = "failover_on_backend_shutdown";
     private static final List<String> HOOKS =
@@ -67,8 +69,7 @@ final class PoolChecks {
                                     where
                                             + " runs, but accepts no client: all of its processes are busy, and"
                                             + " more clients wait than its queue holds",
-                                    "see who is connected (pcp_proc_info); raise num_init_children, or end idle"
-                                            + " clients by client_idle_limit")
+                                    REMEDY_IF_FULL)
                             : warn(
                                     where + " does not answer",
                                     "start pgpool: a leader without one serves no client"))
@@ -77,8 +78,7 @@ final class PoolChecks {
         if (isFull()) {
             return warn(
                             where + " serves no further client: all of its processes are in use",
-                            "see who is connected (pcp_proc_info); raise num_init_children, or end idle"
-                                    + " clients by client_idle_limit")
+                            REMEDY_IF_FULL)
                     .alone();
         }
         Optional<String> vip = settings.vip().delegateIp();
