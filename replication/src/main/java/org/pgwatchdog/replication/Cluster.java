@@ -41,6 +41,9 @@ public interface Cluster {
     /// @return why not; empty if it is done
     Optional<String> setAttached(int backend, boolean attached);
 
+    /// Tells the cluster that this backend is the primary now. Returns at once.
+    default void promoted(int backend) {}
+
     /// Has the pools let go of the primary, and the cluster replace it by this backend. That ends in [Replication#failOver].
     ///
     /// @return why not; empty if it is done

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
@@ -149,6 +150,9 @@ final class Keeper implements AutoCloseable {
                 upkeep.needsPrimary(view, own)
                         ? databases.send(Order.of(Order.Kind.INSPECT, view.primary()))
                         : Reply.of(Report.unknown(-1));
+        if (view.inTouch() && !view.isAttached(backend) && own.streamsFrom(view.primary())) {
+            upkeep.recordIs(recordForAttachment());
+        }
         Upkeep.Step step =
                 upkeep.next(Pace.since(started), view, own, source.report(), source.history());
         publish();
@@ -167,6 +171,12 @@ final class Keeper implements AutoCloseable {
         } else if (!closed) {
             take(step, new Repairs.Basis(own, source.report(), source.history(), failoverOrders));
         }
+    }
+
+    /// Only an attachment needs the word of a majority. An outdated local copy merely delays it until the copy is repaired.
+    private ClusterRecord recordForAttachment() {
+        ClusterRecord local = databases.records().local();
+        return local.detached().contains(backend) ? local : databases.records().read();
     }
 
     private void take(Upkeep.Step step, Repairs.Basis basis) {

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.rules.ClusterRecord;
@@ -94,6 +95,21 @@ final class RecordStore {
         }
     }
 
+    /// Applies a change to the latest record, and repeats that if another writer came first.
+    ///
+    /// @return whether the record is now as `change` wants it
+    boolean update(UnaryOperator<ClusterRecord> change) {
+        ClusterRecord current = read();
+        for (int attempt = 0; attempt < ATTEMPTS && !isAsWanted(current, change); attempt++) {
+            current = replace(current, change.apply(current));
+        }
+        return isAsWanted(current, change);
+    }
+
+    private static boolean isAsWanted(ClusterRecord record, UnaryOperator<ClusterRecord> change) {
+        return !record.isUnknown() && change.apply(record).equals(record);
+    }
+
     /// Replaces the record if it is still `expected`.
     ///
     /// @return the record that a majority has now accepted, changed or not; [ClusterRecord#UNKNOWN] if that has failed,
@@ -111,7 +127,7 @@ final class RecordStore {
                     RecordCopy.latest(
                             granted(
                                     members,
-                                    RecordCopy.promise(ballot),
+                                    RecordCopy.promise(ballot, next),
                                     some -> RecordCopy.latest(some, count).isPresent()),
                             count);
             if (latest.isPresent()) {

@@ -122,13 +122,36 @@ public final class Replication implements AutoCloseable {
                 .orElse(-1);
     }
 
-    /// The part of the cluster's failover that `failover_command` has otherwise.
+    /// Promotes a standby, before the cluster's failover takes effect.
     ///
     /// @param old the primary that the cluster gives up
-    /// @param successor the standby that the cluster or an operator has chosen
+    /// @param successor the standby that an operator has chosen; negative if the best one is to be promoted
     public Reply failOver(int old, int successor) {
         Failover failover = failover(old, successor, false, false);
         return run(switching.get() ? failover.planned() : failover.inAHurry(), old, FAILOVER);
+    }
+
+    /// Stores in the cluster record whether an operator is detaching this standby, before the change takes effect. Does nothing
+    /// in a cluster without a record.
+    public Reply recordDetachment(int backend, boolean byOperator) {
+        // A failed standby is detached without waiting for other nodes.
+        return byOperator || databases.records().local().detached().contains(backend)
+                ? storeDetached(backend, byOperator)
+                : Reply.done(backend, "");
+    }
+
+    /// Removes an operator's detachment from the cluster record, before the backend is attached.
+    public Reply recordAttachment(int backend) {
+        return storeDetached(backend, false);
+    }
+
+    private Reply storeDetached(int backend, boolean byOperator) {
+        return databases.records().update(record -> record.withDetached(backend, byOperator))
+                ? Reply.done(backend, "")
+                : Reply.failed(
+                        backend,
+                        "could not store in the cluster record whether an operator has detached backend "
+                                + backend);
     }
 
     private Failover failover(int old, int successor, boolean forced, boolean mayAttach) {
@@ -142,6 +165,9 @@ public final class Replication implements AutoCloseable {
             Reply reply = failover.run(limit);
             lost = reply.succeeded() ? -1 : old;
             vacancy = reply.failure().toString();
+            if (reply.succeeded()) {
+                cluster.promoted(reply.report().backend());
+            }
             return reply;
         } finally {
             replacing.unlock();
@@ -229,7 +255,6 @@ public final class Replication implements AutoCloseable {
     private void rehearseOnce() {
         if (!rehearsed && cluster.view().primary() >= 0) {
             rehearsed = true;
-            int _ = furthest(plan.backends());
             Forecast _ = forecast(reports());
         }
     }

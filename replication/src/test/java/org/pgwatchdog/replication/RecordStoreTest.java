@@ -73,6 +73,21 @@ class RecordStoreTest {
         }
     }
 
+    @Test
+    void detachmentSurvivesLaterChangesAndNeedsAMajority() {
+        assertThat(store(0).update(record -> record.withDetached(2, true))).isTrue();
+        assertThat(store(0).read()).as("no record is begun").isEqualTo(ClusterRecord.NONE);
+        writeFirst();
+
+        assertThat(store(1).update(record -> record.withDetached(2, true))).isTrue();
+        ClusterRecord marked = store(0).read();
+        store(0).replace(marked, marked.writtenBy(0, 1, Set.of(1)));
+        assertThat(store(2).read().detached()).containsExactly(2);
+
+        down.addAll(Set.of(0, 2));
+        assertThat(store(1).update(record -> record.withDetached(2, false))).isFalse();
+    }
+
     private void writeFirst() {
         down.clear();
         assertThat(store(0).replace(ClusterRecord.NONE, FIRST)).isEqualTo(FIRST);

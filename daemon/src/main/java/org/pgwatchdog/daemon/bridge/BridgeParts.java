@@ -38,9 +38,6 @@ final class BridgeParts {
     /// The interval after which a vote for a failover is repeated if this node has no health check of its own.
     private static final Duration VOTE_AGAIN = Duration.ofSeconds(3);
 
-    /// The search for the primary with `manage_replication`: it is promoted before the search begins, or else after it.
-    private static final Duration SEARCH_MANAGED = Duration.ofSeconds(3);
-
     private static final Duration QUESTION_MAX = Duration.ofSeconds(3);
 
     private final WatchdogSettings all;
@@ -74,11 +71,11 @@ final class BridgeParts {
                 bridge.clusteringMode().isPrimaryKnown(),
                 bridge.clusteringMode() == ClusteringMode.STREAMING_REPLICATION,
                 new EngineSettings.Hooks(
-                        managed || !commands.failover().isEmpty(),
+                        !managed && !commands.failover().isEmpty(),
                         !commands.failback().isEmpty(),
                         !managed && !commands.followPrimary().isEmpty(),
                         managed || commands.promotes()),
-                managed ? SEARCH_MANAGED : bridge.failover().searchPrimaryNodeTimeout(),
+                bridge.failover().searchPrimaryNodeTimeout(),
                 voteAgain(),
                 bridge.failover().autoFailback(),
                 bridge.failover().autoFailbackInterval(),

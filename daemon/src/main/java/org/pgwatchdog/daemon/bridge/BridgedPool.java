@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import org.pgwatchdog.bridge.access.ClientHold;
 import org.pgwatchdog.bridge.access.PcpPool;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.bridge.engine.BackendChange;
 import org.pgwatchdog.bridge.engine.BridgeEvent;
 import org.pgwatchdog.bridge.engine.HookCall;
 import org.pgwatchdog.bridge.engine.PoolNotice;
@@ -88,11 +89,13 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
         this.looks = parts.reachesPool();
         this.databases =
                 new DatabaseDriver(settings, secrets, ledger, new BackendDoubts(node.notices()));
-        HookAccess hooks = parts.hooks();
         this.bridge =
                 new PoolBridge(
                         parts.engine(),
-                        new PoolBridge.Accesses(pool, databases, call -> runHook(hooks, call)),
+                        new PoolBridge.Accesses(pool, databases, parts.hooks()),
+                        settings.replication().managed()
+                                ? Optional.of(this::prepare)
+                                : Optional.empty(),
                         new CoreLink(node, ledger),
                         node.clock(),
                         settings.bridge().pollInterval());
@@ -126,11 +129,8 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
                                         () -> toolsOf(pool)));
     }
 
-    private HookAccess.Ending runHook(HookAccess hooks, HookCall call) {
-        return replication
-                .filter(_ -> call.kind() == HookCall.Kind.FAILOVER)
-                .map(managed -> managed.failOver(call))
-                .orElseGet(() -> hooks.run(call));
+    private HookAccess.Ending prepare(BackendChange change) {
+        return replication.orElseThrow().prepare(change);
     }
 
     /// Empty without `manage_replication`.
@@ -159,7 +159,6 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
         bridge.start(looks);
         replication.ifPresent(managed -> {
             ledger.onChange(managed::changed);
-            databases.compareBy(managed::furthest);
             managed.start();
         });
         databases.start(bridge::offer, () -> toolsOf(pool).tellsReasons());

@@ -13,7 +13,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.engine.BackendRole;
@@ -65,8 +64,6 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
 
     /// Each ends a check that was started.
     private final List<Runnable> stops = new CopyOnWriteArrayList<>();
-
-    private volatile Optional<ToIntFunction<List<Integer>>> comparison = Optional.empty();
 
     /// Secret files outside the configuration.
     ///
@@ -251,17 +248,7 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
 
     @Override
     public int furthest(List<Integer> standbys) {
-        return comparison
-                .map(faster -> faster.applyAsInt(standbys))
-                .orElseGet(() ->
-                        survey.furthest(targetsOf(standbys), LIMIT)
-                                .map(BackendTarget::id)
-                                .orElse(-1));
-    }
-
-    /// Has somebody compare the standbys who needs no login for it.
-    void compareBy(ToIntFunction<List<Integer>> faster) {
-        comparison = Optional.of(faster);
+        return survey.furthest(targetsOf(standbys), LIMIT).map(BackendTarget::id).orElse(-1);
     }
 
     /// A list that has a place for the id of each backend.

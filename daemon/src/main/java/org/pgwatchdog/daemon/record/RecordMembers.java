@@ -112,8 +112,8 @@ public final class RecordMembers implements PeerOrders, AutoCloseable {
     /// The first record needs a promise from every member. A node with `replication_synchronous = off` withholds it, so that
     /// a single host with another setting cannot change how the whole cluster replicates.
     private boolean takesPart(RecordCopy request) {
-        boolean isPromise = request.isBlank() && !request.equals(RecordCopy.READ);
-        return !isPromise || !optsOut || local().record().isInUse();
+        boolean preparesUse = request.isBlank() && request.record().isInUse();
+        return !preparesUse || !optsOut || local().record().isInUse();
     }
 
     private static byte[] bytes(String text) {

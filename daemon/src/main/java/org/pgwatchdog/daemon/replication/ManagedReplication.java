@@ -9,10 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.access.ClientHold;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.bridge.engine.BridgeEvent;
-import org.pgwatchdog.bridge.engine.HookCall;
+import org.pgwatchdog.bridge.engine.BackendChange;
 import org.pgwatchdog.bridge.pool.HookAccess;
 import org.pgwatchdog.bridge.pool.PoolBridge;
+import org.pgwatchdog.bridge.pool.ReplicationAccess;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.record.RecordMembers;
@@ -25,11 +25,10 @@ import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.rules.Report;
 
 /// Replication on a running node with `manage_replication = on`. Thread-safe.
-public final class ManagedReplication implements AutoCloseable {
+public final class ManagedReplication implements ReplicationAccess, AutoCloseable {
     private static final byte[] NOT_HERE = new byte[0];
 
     private final Node node;
-    private final PoolBridge bridge;
     private final NodeCluster cluster;
     private final Replication replication;
     private final RolePassword password;
@@ -51,7 +50,6 @@ public final class ManagedReplication implements AutoCloseable {
             PoolBridge bridge,
             ClientHold clients) {
         this.node = node;
-        this.bridge = bridge;
         this.cluster = new NodeCluster(settings, node, bridge, clients);
         ReplicationPlan plan = ReplicationWiring.planOf(settings, keyFile);
         Map<Integer, LocalServer> servers = ReplicationWiring.serversOf(settings);
@@ -97,25 +95,21 @@ public final class ManagedReplication implements AutoCloseable {
         return reply.map(one -> OrderJson.bytes(OrderJson.of(one))).orElse(NOT_HERE);
     }
 
-    /// The one of these standbys that has received most; negative if none answers. Blocks.
-    public int furthest(List<Integer> standbys) {
-        return replication.furthest(standbys);
-    }
-
     /// Whether pgwatchdog has just told this server of its own host to become the primary. Returns at once.
     public boolean wasToldToPromote(int backend) {
         return replication.wasToldToPromote(backend);
     }
 
-    /// Takes the place of `failover_command`. Blocks.
-    public HookAccess.Ending failOver(HookCall call) {
-        if (call.node() != call.oldPrimary()) {
-            return new HookAccess.Ending(true, "no standby had to be promoted");
-        }
-        Reply reply = replication.failOver(call.oldPrimary(), call.newMain());
-        if (reply.succeeded()) {
-            bridge.offer(new BridgeEvent.Promoted(reply.report().backend()));
-        }
+    @Override
+    public HookAccess.Ending prepare(BackendChange change) {
+        Reply reply =
+                switch (change) {
+                    case BackendChange.ReplacePrimary(int primary, int successor) ->
+                            replication.failOver(primary, successor);
+                    case BackendChange.Detach(int backend, boolean byOperator) ->
+                            replication.recordDetachment(backend, byOperator);
+                    case BackendChange.Attach(int backend) -> replication.recordAttachment(backend);
+                };
         return new HookAccess.Ending(
                 reply.succeeded(), reply.succeeded() ? reply.text() : reply.failure().toString());
     }
@@ -129,7 +123,10 @@ public final class ManagedReplication implements AutoCloseable {
     public ReplicationStatus status() {
         List<Report> reports = replication.reports();
         return new ReplicationStatus(
-                reports, replication.vacancy(), Optional.of(replication.forecast(reports)));
+                reports,
+                replication.vacancy(),
+                Optional.of(replication.forecast(reports)),
+                cluster.localRecord().record().detached());
     }
 
     @Override

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.pgwatchdog.bridge.access.ClientHold;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.bridge.engine.BridgeEvent;
 import org.pgwatchdog.bridge.pool.PoolBridge;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.effect.NoticeLevel;
@@ -231,9 +232,16 @@ final class NodeCluster implements Cluster {
                                 FailoverKind.FAILBACK, FailoverRequest.CONFIRMED, List.of(backend))
                         : new FailoverRequest(
                                 FailoverKind.DEGENERATE,
-                                FailoverRequest.CONFIRMED | FailoverRequest.SWITCHOVER,
+                                FailoverRequest.CONFIRMED
+                                        | FailoverRequest.SWITCHOVER
+                                        | FailoverRequest.AUTOMATIC,
                                 List.of(backend));
         return refusal(bridge.order(request, "manage_replication"));
+    }
+
+    @Override
+    public void promoted(int backend) {
+        bridge.offer(new BridgeEvent.Promoted(backend));
     }
 
     @Override

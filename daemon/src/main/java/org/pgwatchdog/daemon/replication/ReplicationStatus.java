@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.replication.rules.Forecast;
@@ -17,12 +18,23 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// @param reports one for each backend in use; none without `manage_replication`
 /// @param vacancy why the cluster has no primary, if this node leads and knows it
 /// @param forecast what a failover would do now; empty without `manage_replication`
+/// @param detached the standbys that an operator has detached, according to this node's copy of the cluster record
 public record ReplicationStatus(
-        List<Report> reports, Optional<String> vacancy, Optional<Forecast> forecast) {
+        List<Report> reports,
+        Optional<String> vacancy,
+        Optional<Forecast> forecast,
+        Set<Integer> detached) {
     public static final ReplicationStatus NONE = new ReplicationStatus(List.of(), Optional.empty());
 
     public ReplicationStatus {
         reports = List.copyOf(reports);
+        detached = Set.copyOf(detached);
+    }
+
+    /// A status in which an operator has detached no standby.
+    public ReplicationStatus(
+            List<Report> reports, Optional<String> vacancy, Optional<Forecast> forecast) {
+        this(reports, vacancy, forecast, Set.of());
     }
 
     /// A status without a forecast.
@@ -73,6 +85,7 @@ public record ReplicationStatus(
                 .put("timeline", report.timeline() > 0 ? report.timeline() : null)
                 .put("follows", source >= 0 ? source : null)
                 .put("streaming", report.receiver().streams())
+                .put("detachedByOperator", detached.contains(report.backend()))
                 .put("slot", slot.map(Report.Slot::name))
                 .put("slotBytes", slot.map(Report.Slot::keptBytes))
                 .put(

@@ -31,7 +31,7 @@ class RecordFileTest {
 
         assertThat(state.resolve("pgwatchdog-9000.record"))
                 .hasContent(
-                        "pgwatchdog record 1\np=6-1.a=5-77.v=9.primary=1.tli=4.standbys=0,2.replaced=0\n");
+                        "pgwatchdog record 1\np=6-1.a=5-77.v=9.primary=1.tli=4.standbys=0,2.replaced=0.detached=\n");
         RecordCopy late = RecordCopy.proposal(new Ballot(5, 78), ClusterRecord.NONE);
         assertThat(new RecordFile(state, 9000).exchange(late).record()).isEqualTo(WRITTEN.record());
     }

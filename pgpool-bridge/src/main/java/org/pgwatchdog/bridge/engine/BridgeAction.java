@@ -87,6 +87,12 @@ public sealed interface BridgeAction {
     /// Run the operator's command; ends with [BridgeEvent.HookEnded].
     record RunHook(long token, HookCall call) implements BridgeAction {}
 
+    // To managed replication.
+
+    /// Have replication carry out or record a change; ends with [BridgeEvent.HookEnded], after [BridgeEvent.Promoted] if there
+    /// is a new primary.
+    record Prepare(long token, BackendChange change) implements BridgeAction {}
+
     // To operators.
 
     /// Answer a waiting caller.

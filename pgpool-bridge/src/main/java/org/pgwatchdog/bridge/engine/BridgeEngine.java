@@ -34,8 +34,19 @@ public final class BridgeEngine {
     private final Map<Integer, MonotonicTime> autoFailbacks = new TreeMap<>();
     private MonotonicTime seedBy = MonotonicTime.NEVER;
 
+    /// An engine for a cluster whose standbys are promoted by the operator's commands or by another tool.
     public BridgeEngine(EngineSettings settings) {
-        state = new EngineState(settings);
+        this(settings, false);
+    }
+
+    /// An engine for `manage_replication`. It passes each change to replication as [BridgeAction.Prepare], and itself neither
+    /// chooses a successor nor detaches or attaches a standby because of what it follows.
+    public static BridgeEngine withManagedReplication(EngineSettings settings) {
+        return new BridgeEngine(settings, true);
+    }
+
+    private BridgeEngine(EngineSettings settings, boolean managedReplication) {
+        state = new EngineState(settings, managedReplication);
         callers = new WaitingCallers(state);
         blackout = new Blackout(state);
         checks = new AttachChecks(state);
@@ -190,7 +201,7 @@ public final class BridgeEngine {
             case BridgeEvent.FurthestFound(var token, var id) ->
                     execution.commands().furthestFound(token, id);
             case BridgeEvent.StandbyStreams(var id) -> standbyStreams(id);
-            case BridgeEvent.Promoted(var id) -> execution.commands().promoted(id);
+            case BridgeEvent.Promoted(var id) -> promoted(id);
             case BridgeEvent.HookEnded(var token, var succeeded, var detail) -> {
                 execution.commands().ended(token, succeeded, detail);
                 follow.hookEnded(token, succeeded, detail);
@@ -329,6 +340,14 @@ public final class BridgeEngine {
             desiredChanges.probed(token, alive, detail);
         } else if (alive) {
             sources.backendHealthy(quarantined.getAsInt());
+        }
+    }
+
+    private void promoted(int backend) {
+        if (execution.isIdle()) {
+            primary.promoted(backend);
+        } else {
+            execution.commands().promoted(backend);
         }
     }
 

@@ -8,7 +8,8 @@ import org.pgwatchdog.core.message.FailoverKind;
 import org.pgwatchdog.core.model.MonotonicTime;
 
 /// Runs the operator's `failover_command` or `failback_command` for one failover at a time: after the local pool has let go of
-/// a primary that lives, and with the standby that has received most as the new primary.
+/// a primary that lives, and with the standby that has received most as the new primary. With managed replication, each
+/// change goes to replication first, which also chooses the new primary.
 final class CommandRuns {
     private final EngineState state;
     private final Consumer<FailoverTask> done;
@@ -60,6 +61,7 @@ final class CommandRuns {
         List<Integer> successors = current.successors();
         boolean choice =
                 successors.size() > 1
+                        && !state.isReplicationManaged()
                         && state.settings().streaming()
                         && state.settings().hooks().promotes()
                         && !current.quiet;
@@ -98,14 +100,25 @@ final class CommandRuns {
     private void nextCommand(FailoverTask current) {
         boolean attach = current.request().kind() == FailoverKind.FAILBACK;
         HookCall.Kind kind = attach ? HookCall.Kind.FAILBACK : HookCall.Kind.FAILOVER;
-        Integer node = current.commands.poll();
-        if (node == null || current.quiet || !state.settings().hooks().has(kind)) {
+        Integer node = current.commands.peek();
+        if (node == null || current.quiet) {
             task = null;
             done.accept(current);
             return;
         }
         current.token = state.freshToken();
         current.commanded = node;
+        if (state.isReplicationManaged() && !current.prepared) {
+            current.prepared = true;
+            state.act(new BridgeAction.Prepare(current.token, current.changeOf(node)));
+            return;
+        }
+        current.prepared = false;
+        current.commands.remove();
+        if (!state.settings().hooks().has(kind)) {
+            nextCommand(current);
+            return;
+        }
         state.act(
                 new BridgeAction.RunHook(
                         current.token,
@@ -136,7 +149,9 @@ final class CommandRuns {
                 || current.token != token) {
             return;
         }
-        current.notes.add(detail);
+        if (!detail.isEmpty()) {
+            current.notes.add(detail);
+        }
         if (!succeeded) {
             current.failed.add(current.commanded);
             state.tell(NoticeLevel.ERROR, "event " + current.operation.id() + ": " + detail);

@@ -17,6 +17,7 @@ import org.pgwatchdog.core.model.PoolRole;
 /// actions of the current step.
 final class EngineState {
     private final EngineSettings settings;
+    private final boolean managedReplication;
     private final ClusterBackends backends = new ClusterBackends();
     private List<BridgeAction> actions = new ArrayList<>();
     private MonotonicTime now = MonotonicTime.ZERO;
@@ -30,8 +31,14 @@ final class EngineState {
 
     private record Alarm(MonotonicTime at, Duration pause) {}
 
-    EngineState(EngineSettings settings) {
+    EngineState(EngineSettings settings, boolean managedReplication) {
         this.settings = settings;
+        this.managedReplication = managedReplication;
+    }
+
+    /// Whether the module `replication` chooses the primary and decides which standbys are attached.
+    boolean isReplicationManaged() {
+        return managedReplication;
     }
 
     EngineSettings settings() {

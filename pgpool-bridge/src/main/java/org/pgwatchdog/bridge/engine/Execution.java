@@ -234,6 +234,10 @@ final class Execution {
             found(current, always);
         } else if (current.promoted >= 0) {
             found(current, current.promoted);
+        } else if (state.isReplicationManaged() && !current.isAskedOnce()) {
+            // Replication goes on trying, and may have to attach a backend for that.
+            searchedInVain = !current.request().has(FailoverRequest.CONFIRMED);
+            found(current, BackendStatuses.PRIMARY_NONE);
         } else {
             current.step = FailoverTask.Step.SEARCHING;
             current.limit = state.now().plus(searchPatience(current));

@@ -37,6 +37,9 @@ final class FailoverTask {
     /// The backend for which the command runs.
     int commanded;
 
+    /// Whether managed replication has already handled the first backend in [#commands].
+    boolean prepared;
+
     /// The backends for which the command failed.
     final List<Integer> failed = new ArrayList<>();
 
@@ -111,6 +114,19 @@ final class FailoverTask {
                         && !request().has(FailoverRequest.CONFIRMED)
                         && losesPrimary();
         return after != null && open ? ClusterBackends.attached(after) : List.of();
+    }
+
+    /// What this failover means for one of its backends.
+    BackendChange changeOf(int backend) {
+        if (request().kind() == FailoverKind.FAILBACK) {
+            return new BackendChange.Attach(backend);
+        }
+        boolean byOperator =
+                request().has(FailoverRequest.CONFIRMED)
+                        && !request().has(FailoverRequest.AUTOMATIC);
+        return backend == oldPrimary
+                ? new BackendChange.ReplacePrimary(backend, byOperator ? newMain : -1)
+                : new BackendChange.Detach(backend, byOperator);
     }
 
     /// Whether the backends are asked for their roles only once. That is enough after an attachment, which may have

@@ -100,6 +100,17 @@ final class PrimaryWatch {
         }
     }
 
+    /// Managed replication has filled a vacancy, so no survey is needed.
+    void promoted(int backend) {
+        if (state.leads()
+                && state.backends().isUp(backend)
+                && backend != state.backends().primary()) {
+            token = -1;
+            asking = false;
+            found(backend, "");
+        }
+    }
+
     /// The host of a backend is silent. If it is the primary's, another tool may be replacing it, so look more often.
     void hostSilent(int backend) {
         if (backend == state.backends().primary()) {

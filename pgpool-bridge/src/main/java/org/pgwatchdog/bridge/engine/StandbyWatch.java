@@ -16,6 +16,8 @@ import org.pgwatchdog.core.model.MonotonicTime;
 ///
 /// After all hosts were down, the cluster begins with what a pool had written when the others were gone already. A standby that
 /// was detached then, and follows the primary, is attached. Natives do neither.
+///
+/// With managed replication it does nothing, because the keeper of each standby makes these decisions.
 final class StandbyWatch {
     private final EngineState state;
     private final Execution execution;
@@ -77,6 +79,7 @@ final class StandbyWatch {
         }
         boolean possible =
                 state.leads()
+                        && !state.isReplicationManaged()
                         && state.settings().primaryMayMove()
                         && state.backends().wantsAttached(known)
                         && execution.isIdle()

@@ -3,6 +3,7 @@ package org.pgwatchdog.bridge.pool;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +20,6 @@ import org.pgwatchdog.bridge.engine.BridgeAction;
 import org.pgwatchdog.bridge.engine.BridgeEngine;
 import org.pgwatchdog.bridge.engine.BridgeEvent;
 import org.pgwatchdog.bridge.engine.EngineSettings;
-import org.pgwatchdog.bridge.engine.HookCall;
 import org.pgwatchdog.bridge.engine.PoolNotice;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.effect.NoticeLevel;
@@ -39,6 +39,7 @@ public final class PoolBridge implements AutoCloseable {
 
     private final BridgeEngine engine;
     private final Accesses accesses;
+    private final Optional<ReplicationAccess> replication;
     private final ClusterLink cluster;
     private final Supplier<MonotonicTime> clock;
     private final PoolWatch watch;
@@ -76,7 +77,24 @@ public final class PoolBridge implements AutoCloseable {
             ClusterLink cluster,
             Supplier<MonotonicTime> clock,
             Duration pollInterval) {
-        this.engine = new BridgeEngine(settings);
+        this(settings, accesses, Optional.empty(), cluster, clock, pollInterval);
+    }
+
+    /// Creates a bridge that is not started yet.
+    ///
+    /// @param replication present with `manage_replication`
+    public PoolBridge(
+            EngineSettings settings,
+            Accesses accesses,
+            Optional<ReplicationAccess> replication,
+            ClusterLink cluster,
+            Supplier<MonotonicTime> clock,
+            Duration pollInterval) {
+        this.engine =
+                replication.isPresent()
+                        ? BridgeEngine.withManagedReplication(settings)
+                        : new BridgeEngine(settings);
+        this.replication = replication;
         this.accesses = accesses;
         this.cluster = cluster;
         this.clock = clock;
@@ -210,7 +228,10 @@ public final class PoolBridge implements AutoCloseable {
                             "ask-databases",
                             () -> answerTo(question),
                             fault -> unanswered(question, fault));
-            case BridgeAction.RunHook(var token, var call) -> runHook(token, call);
+            case BridgeAction.RunHook(var token, var call) ->
+                    runHook(token, "hook-" + call.kind(), () -> accesses.hooks().run(call));
+            case BridgeAction.Prepare(var token, var change) ->
+                    runHook(token, "replication", () -> replication.orElseThrow().prepare(change));
             case BridgeAction.Answer(var caller, var done, var text) -> answer(caller, done, text);
             case BridgeAction.Tell(var level, var text) -> cluster.tell(level, text);
         }
@@ -267,11 +288,11 @@ public final class PoolBridge implements AutoCloseable {
         }
     }
 
-    private void runHook(long token, HookCall call) {
+    private void runHook(long token, String name, Supplier<HookAccess.Ending> work) {
         inBackground(
-                "hook-" + call.kind(),
+                name,
                 () -> {
-                    HookAccess.Ending ending = accesses.hooks().run(call);
+                    HookAccess.Ending ending = work.get();
                     return new BridgeEvent.HookEnded(token, ending.succeeded(), ending.detail());
                 },
                 fault -> new BridgeEvent.HookEnded(token, false, fault));

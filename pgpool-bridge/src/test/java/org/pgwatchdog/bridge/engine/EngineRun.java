@@ -33,7 +33,16 @@ final class EngineRun {
     private int furthest = -1;
 
     EngineRun(EngineSettings settings) {
-        engine = new BridgeEngine(settings);
+        this(new BridgeEngine(settings));
+    }
+
+    private EngineRun(BridgeEngine engine) {
+        this.engine = engine;
+    }
+
+    /// With `manage_replication`.
+    static EngineRun managed(Backends backends) {
+        return new EngineRun(BridgeEngine.withManagedReplication(backends.settings()));
     }
 
     static EngineRun of(Backends backends) {

@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /// Tells a backend that the cluster has detached for a failure from one that an operator has detached.
 ///
-/// The cluster does not say which it was. A backend that is detached while all is well is taken for the operator's, and stays so.
+/// The [ClusterRecord] says which it was. In a cluster without a record, a backend that is detached while it has been healthy for
+/// some time is assumed to be the operator's.
 final class Attachment {
     /// How long after a failure the cluster may still detach a backend for it.
     private static final Duration RETURN = Duration.ofSeconds(90);
@@ -16,6 +17,11 @@ final class Attachment {
     private Duration unwellAt = Duration.ZERO;
     private boolean returning = true;
     private boolean leftOut;
+    private ClusterRecord record = ClusterRecord.NONE;
+
+    void recordIs(ClusterRecord current) {
+        record = current;
+    }
 
     /// Takes note of one look.
     ///
@@ -39,7 +45,9 @@ final class Attachment {
     }
 
     /// Whether it is attached again when it has caught up.
-    boolean isWanted() {
-        return !leftOut;
+    boolean isWanted(int backend) {
+        return record.isInUse()
+                ? !record.detached().contains(backend)
+                : !record.isUnknown() && !leftOut;
     }
 }

@@ -16,8 +16,14 @@ import java.util.TreeSet;
 /// @param timeline the timeline of that backend when the record was written
 /// @param standbys the backends that may confirm commits; empty if a commit may be on the primary alone
 /// @param replaced the former primaries, as long as `primary` has not yet written the record itself
+/// @param detached the standbys that an operator has detached; any other is attached again when it has caught up
 public record ClusterRecord(
-        long version, int primary, long timeline, Set<Integer> standbys, Set<Integer> replaced) {
+        long version,
+        int primary,
+        long timeline,
+        Set<Integer> standbys,
+        Set<Integer> replaced,
+        Set<Integer> detached) {
     /// The record of a cluster that has never written one.
     public static final ClusterRecord NONE = new ClusterRecord(0, -1, 0, Set.of(), Set.of());
 
@@ -27,6 +33,17 @@ public record ClusterRecord(
     public ClusterRecord {
         standbys = Collections.unmodifiableSet(new TreeSet<>(standbys));
         replaced = Collections.unmodifiableSet(new TreeSet<>(replaced));
+        detached = Collections.unmodifiableSet(new TreeSet<>(detached));
+    }
+
+    /// A record in which an operator has detached no standby.
+    public ClusterRecord(
+            long version,
+            int primary,
+            long timeline,
+            Set<Integer> standbys,
+            Set<Integer> replaced) {
+        this(version, primary, timeline, standbys, replaced, Set.of());
     }
 
     public boolean isInUse() {
@@ -45,7 +62,7 @@ public record ClusterRecord(
 
     /// The next version, written on behalf of a running primary.
     public ClusterRecord writtenBy(int backend, long itsTimeline, Set<Integer> confirming) {
-        return new ClusterRecord(version + 1, backend, itsTimeline, confirming, Set.of());
+        return new ClusterRecord(version + 1, backend, itsTimeline, confirming, Set.of(), detached);
     }
 
     /// The next version, which must be stored before this standby is promoted.
@@ -68,7 +85,17 @@ public record ClusterRecord(
                 backend,
                 Math.max(timeline, successor.timeline()),
                 commitsWillWait ? others : Set.of(),
-                former);
+                former,
+                detached);
+    }
+
+    /// The version that says whether an operator has detached this standby; this one if it is not in use or already says so.
+    public ClusterRecord withDetached(int backend, boolean byOperator) {
+        Set<Integer> next = new TreeSet<>(detached);
+        boolean changed = byOperator ? next.add(backend) : next.remove(backend);
+        return changed && isInUse()
+                ? new ClusterRecord(version + 1, primary, timeline, standbys, replaced, next)
+                : this;
     }
 
     /// The next version after `replication_synchronous` has been turned off.

@@ -29,7 +29,7 @@ public record RecordCopy(Ballot promised, Ballot accepted, ClusterRecord record)
     private static final String BACKENDS = "((?:\\d{1,3},){0,127}\\d{1,3}|)";
     private static final Pattern FORM =
             Pattern.compile(
-                    "p=%1$s\\.a=%1$s\\.v=(\\d{1,18})\\.primary=(-1|\\d{1,3})\\.tli=(\\d{1,10})\\.standbys=%2$s\\.replaced=%2$s"
+                    "p=%1$s\\.a=%1$s\\.v=(\\d{1,18})\\.primary=(-1|\\d{1,3})\\.tli=(\\d{1,10})\\.standbys=%2$s\\.replaced=%2$s\\.detached=%2$s"
                             .formatted(BALLOT, BACKENDS));
 
     /// Identifies one attempt to write the record.
@@ -49,6 +49,12 @@ public record RecordCopy(Ballot promised, Ballot accepted, ClusterRecord record)
     /// The request for a promise.
     public static RecordCopy promise(Ballot ballot) {
         return new RecordCopy(ballot, Ballot.ZERO, ClusterRecord.NONE);
+    }
+
+    /// The same request, which also tells the member what the writer intends to store.
+    public static RecordCopy promise(Ballot ballot, ClusterRecord intended) {
+        return new RecordCopy(
+                ballot, Ballot.ZERO, intended.isInUse() ? intended : ClusterRecord.NONE);
     }
 
     /// The request to accept a record.
@@ -103,7 +109,7 @@ public record RecordCopy(Ballot promised, Ballot accepted, ClusterRecord record)
 
     /// The form in files, in the witness store and between nodes. It can be part of a file name.
     public String format() {
-        return "p=%s-%s.a=%s-%s.v=%s.primary=%s.tli=%s.standbys=%s.replaced=%s"
+        return "p=%s-%s.a=%s-%s.v=%s.primary=%s.tli=%s.standbys=%s.replaced=%s.detached=%s"
                 .formatted(
                         promised.round,
                         promised.nonce,
@@ -113,7 +119,8 @@ public record RecordCopy(Ballot promised, Ballot accepted, ClusterRecord record)
                         record.primary(),
                         record.timeline(),
                         list(record.standbys()),
-                        list(record.replaced()));
+                        list(record.replaced()),
+                        list(record.detached()));
     }
 
     /// Reads the result of [#format]; empty for any other text.
@@ -131,7 +138,8 @@ public record RecordCopy(Ballot promised, Ballot accepted, ClusterRecord record)
                                 (int) number(form, 6),
                                 number(form, 7),
                                 backends(form.group(8)),
-                                backends(form.group(9)))));
+                                backends(form.group(9)),
+                                backends(form.group(10)))));
     }
 
     private static long number(Matcher form, int group) {

@@ -152,6 +152,11 @@ public final class Upkeep {
         cutOff.ordered();
     }
 
+    /// Sets the cluster record. While the database is detached, it must have been read after the view that [#next] gets.
+    public void recordIs(ClusterRecord current) {
+        attachment.recordIs(current);
+    }
+
     /// Whether [#next] needs the primary's report. Once of each primary, then not while all is well, so that this costs the primary nothing.
     public boolean needsPrimary(ClusterView view, Report own) {
         boolean well =
@@ -571,7 +576,7 @@ public final class Upkeep {
         }
         forgetFailure();
         trouble = firstOf(own.trouble(), replayTrouble(own));
-        return attachment.isWanted()
+        return (order != Order.NONE || attachment.isWanted(backend))
                         && trouble.isNone()
                         && !view.isAttached(backend)
                         && own.lagBehind(source) <= LAG_MAX

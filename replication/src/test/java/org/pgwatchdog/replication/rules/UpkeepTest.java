@@ -158,6 +158,27 @@ final class UpkeepTest {
         assertThat(during(1, WELL)).containsExactly(Step.ATTACH);
     }
 
+    /// The keeper has just started, as after a reboot, so it has not seen the detachment itself.
+    @Test
+    void recordKeepsAStandbyDetachedUntilTheOperatorWantsItBack() {
+        view = view(0, 0);
+        upkeep.recordIs(ClusterRecord.UNKNOWN);
+        assertThat(during(5, WELL)).isEmpty();
+        upkeep.recordIs(ClusterRecord.NONE.writtenBy(0, 2, Set.of()).withDetached(1, true));
+        assertThat(during(100, WELL)).isEmpty();
+        upkeep.ordered(now, Upkeep.Order.FOLLOW);
+        assertThat(during(1, WELL)).containsExactly(Step.ATTACH);
+    }
+
+    @Test
+    void healthyStandbyIsAttachedAgainIfTheRecordNamesNoOperator() {
+        view = view(0, 0, 1);
+        assertThat(during(100, WELL)).isEmpty();
+        view = view(0, 0);
+        upkeep.recordIs(ClusterRecord.NONE.writtenBy(0, 2, Set.of()));
+        assertThat(during(1, WELL)).containsExactly(Step.ATTACH);
+    }
+
     @Test
     void whatWasDetachedWhileItsHostStoodStillIsAttached() {
         view = view(0, 0, 1);

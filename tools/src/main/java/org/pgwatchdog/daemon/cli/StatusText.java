@@ -364,6 +364,9 @@ final class StatusText {
     private static String doing(Status.Replication known) {
         String follows =
                 known.follows() == null ? "streams from elsewhere" : "follows " + known.follows();
+        if (known.detachedByOperator()) {
+            follows += ", detached by an operator";
+        }
         return switch (known.state()) {
             case "primary" -> "writes";
             case "standby" -> known.streaming() ? follows : "receives nothing";

@@ -223,6 +223,7 @@ public record Status(
             @Nullable Long timeline,
             @Nullable Integer follows,
             boolean streaming,
+            boolean detachedByOperator,
             @Nullable String slot,
             @Nullable Problem trouble) {}
 

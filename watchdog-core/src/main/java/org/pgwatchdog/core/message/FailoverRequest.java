@@ -28,6 +28,9 @@ public record FailoverRequest(FailoverKind kind, int flags, List<Integer> backen
     /// The request came without flags, from a native node of 3.5 or 3.6; never on the wire.
     public static final int WITHOUT_FLAGS = 32;
 
+    /// With [#CONFIRMED]: managed replication has made the request, not an operator. Built-in watchdogs ignore this flag.
+    public static final int AUTOMATIC = 64;
+
     public FailoverRequest {
         backendIds = List.copyOf(backendIds);
         if (backendIds.isEmpty() || backendIds.size() > BackendStatuses.BACKENDS_MAX) {
