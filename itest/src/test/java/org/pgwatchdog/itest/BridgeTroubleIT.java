@@ -28,8 +28,8 @@ import org.pgwatchdog.itest.net.Command;
 @MethodSource("org.pgwatchdog.itest.DatabaseVariant#withJava")
 class BridgeTroubleIT extends DatabaseScenario {
 
-    /// Trouble with the pool is noticed by the next three looks at it.
-    private static final Duration NOTICE = Duration.ofSeconds(20);
+    /// Trouble with the pool is noticed by the next three queries. While nothing changes, the first may be 30 s away.
+    private static final Duration NOTICE = Duration.ofSeconds(60);
 
     private static final long LOG_GROWTH_MAX = 256 * 1024;
     private static final List<String> OF_PCP = List.of("pcp");

@@ -171,7 +171,7 @@ class NewClusterIT {
         assertThat(logIn("pg1", 5432, "pgwatchdog", password).exit()).isZero();
         sh(
                 1,
-                "cd /etc/pgpool2; cp -p pgpool.conf pool_hba.conf /tmp; echo enable_pool_hba = on >>pgpool.conf");
+                "cd /etc/pgpool2; cp -p pool_passwd pool_hba.conf /tmp; echo app:TEXTsecret >>pool_passwd");
         for (String method : List.of("trust", "password")) {
             sh(
                     1,
@@ -190,7 +190,7 @@ class NewClusterIT {
                     .as(method)
                     .containsPattern("failed to authenticate|authentication failed");
         }
-        sh(1, "cd /tmp; cp -p pgpool.conf pool_hba.conf /etc/pgpool2; systemctl reload pgpool2");
+        sh(1, "cd /tmp; cp -p pool_passwd pool_hba.conf /etc/pgpool2; systemctl reload pgpool2");
     }
 
     /// The later steps fail over, rewind, copy and restart with the new key and password.
