@@ -65,6 +65,9 @@ public final class FencedDatabases
     /// Keeps the reports in order. Never taken by the core's thread.
     private final Object reporting = new Object();
 
+    /// Guarded by [#reporting].
+    private Optional<MistakeMarkers> markers = Optional.empty();
+
     private SortedSet<Integer> primaries = new TreeSet<>();
     private SortedMap<Integer, WalPosition> heldBack = new TreeMap<>();
     private List<Integer> allowed = List.of();
@@ -98,6 +101,7 @@ public final class FencedDatabases
         if (servers.isEmpty()) {
             return;
         }
+        restoreMistakes(stateDirectory);
         try {
             PrimaryFence started = PrimaryFence.start(servers, stateDirectory, this);
             synchronized (this) {
@@ -114,6 +118,19 @@ public final class FencedDatabases
                     e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private void restoreMistakes(Path stateDirectory) {
+        var found =
+                new MistakeMarkers(
+                        stateDirectory,
+                        servers.stream().map(PrimaryFence.Server::backend).toList());
+        synchronized (reporting) {
+            markers = Optional.of(found);
+        }
+        synchronized (this) {
+            unpermitted.restore(found.stored());
         }
     }
 
@@ -136,7 +153,10 @@ public final class FencedDatabases
     /// [#permit] needs on the core's thread.
     public void report() {
         synchronized (reporting) {
-            roles().map(now -> now.read(servers)).ifPresent(core);
+            roles().ifPresent(now -> {
+                core.accept(now.read(servers));
+                markers.ifPresent(files -> files.store(now.unpermitted().mistaken()));
+            });
         }
     }
 

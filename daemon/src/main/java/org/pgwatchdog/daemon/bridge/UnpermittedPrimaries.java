@@ -30,6 +30,17 @@ final class UnpermittedPrimaries {
         return copy;
     }
 
+    /// The servers that were promoted by mistake and have had no permit since.
+    Set<Integer> mistaken() {
+        return Set.copyOf(mistaken);
+    }
+
+    /// Takes over the [#mistaken] servers of an earlier process.
+    void restore(Set<Integer> backends) {
+        unpermitted.addAll(backends);
+        mistaken.addAll(backends);
+    }
+
     /// The server has become a primary without a permit.
     void promoted(int backend) {
         unpermitted.add(backend);

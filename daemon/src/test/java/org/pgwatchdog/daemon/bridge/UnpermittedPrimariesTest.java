@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,22 @@ class UnpermittedPrimariesTest {
         assertThat(servers.permitted(1)).isTrue();
         assertThat(servers.timelineOfRunning(1, data)).isEqualTo(5);
         assertThat(servers.timelineOfStopped(1, 5)).isEqualTo(5);
+    }
+
+    @Test
+    void mistakenPromotionIsRememberedAcrossARestartUntilItIsPermitted(@TempDir Path state) {
+        UnpermittedPrimaries before = new UnpermittedPrimaries(_ -> true);
+        before.promoted(1);
+        new MistakeMarkers(state, List.of(1)).store(before.mistaken());
+
+        UnpermittedPrimaries after = new UnpermittedPrimaries(_ -> true);
+        MistakeMarkers markers = new MistakeMarkers(state, List.of(1));
+        after.restore(markers.stored());
+        assertThat(after.timelineOfRunning(1, data)).isEqualTo(2);
+
+        after.permitted(1);
+        markers.store(after.mistaken());
+        assertThat(state).isEmptyDirectory();
     }
 
     @Test
