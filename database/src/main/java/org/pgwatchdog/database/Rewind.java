@@ -67,10 +67,18 @@ record Rewind(DataDirectory data, Path unfinished) {
         }
     }
 
-    /// Checks that the files are intact and that crash recovery and `pg_rewind` can write them.
+    /// Checks that the programs are installed, that the files are intact, and that crash recovery and `pg_rewind` can write them.
     void checkFiles() throws IOException {
         if (Files.exists(unfinished)) {
             throw RewindRefusal.permanent("an earlier run of pg_rewind has not finished", "");
+        }
+        PostgresPrograms programs = PostgresPrograms.of(data);
+        for (String program : List.of("pg_rewind", "pg_controldata")) {
+            if (!programs.has(program)) {
+                throw RewindRefusal.permanent(
+                        program + " is not installed",
+                        "install it for future rewinds");
+            }
         }
         if (!data.runs()) {
             new FileAccess(data.path().toRealPath()).makeDatabaseWritable();
