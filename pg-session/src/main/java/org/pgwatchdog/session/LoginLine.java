@@ -143,6 +143,7 @@ public final class LoginLine implements AutoCloseable {
     }
 
     private Pool newPool() {
+        SaltedPasswords.install();
         SingleLoginSource source = new SingleLoginSource(this::connect);
         HikariConfig config = new HikariConfig();
         config.setPoolName(name);

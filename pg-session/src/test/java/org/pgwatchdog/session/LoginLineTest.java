@@ -66,6 +66,27 @@ class LoginLineTest {
         await().untilAsserted(() -> assertThat(server.sessions(NAME)).isZero());
     }
 
+    /// Also fails if the driver no longer gets the salted password from [SaltedPasswords].
+    @Test
+    void saltedPasswordIsReusedUntilThePasswordChanges() throws Exception {
+        try (LoginLine line = line(server.host(), server.port(), "scrambled", LIMIT)) {
+            line.open().close();
+            int entries = SaltedPasswords.entries();
+            line.open().close();
+            assertThat(SaltedPasswords.entries()).isEqualTo(entries);
+            String change =
+                    "SET password_encryption = 'scram-sha-256'; ALTER USER scrambled PASSWORD ";
+            server.execute(change + "'another'");
+            try {
+                assertThatThrownBy(line::open).hasMessageContaining("authentication failed");
+            } finally {
+                server.execute(change + "'s3cret'");
+            }
+            line.open().close();
+            assertThat(SaltedPasswords.entries()).isNotEqualTo(entries);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"trusting", "hash only"})
     void errorOfAStatementLeavesTheSessionUsable(String who) throws Exception {
