@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.regex.Pattern;
 import org.pgwatchdog.lifecheck.LifecheckLimits;
 import org.pgwatchdog.lifecheck.LocalPgpoolSettings;
 import org.pgwatchdog.lifecheck.detect.PortSight;
@@ -31,7 +32,15 @@ public final class LocalPgpoolProbe {
     /// What each PCP tool says last.
     private static final byte[] GOODBYE = {'X', 0, 0, 0, 4};
 
+    private static final Pattern PID = Pattern.compile("[1-9][0-9]{0,9}");
+
     private final LocalPgpoolSettings settings;
+    private final QuietGreeting greeting = new QuietGreeting();
+
+    /// A request on an open connection, and the wait for its answer.
+    private interface Exchange {
+        void make(Socket socket) throws IOException;
+    }
 
     public LocalPgpoolProbe(LocalPgpoolSettings settings) {
         this.settings = settings;
@@ -56,23 +65,22 @@ public final class LocalPgpoolProbe {
             // This user may not be allowed to read pgpool's file. Then only the port is checked.
             return new ProcessSight.NotWatched();
         }
-        if (!text.matches("[1-9][0-9]{0,9}")) {
+        if (!PID.matcher(text).matches()) {
             return new ProcessSight.NoPid("the pid file " + file + " holds no process id");
         }
         long pid = Long.parseLong(text);
-        boolean alive = ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isPresent();
-        return alive && !isZombie(pid) ? new ProcessSight.Running(pid) : new ProcessSight.Gone(pid);
+        return isAlive(pid) ? new ProcessSight.Running(pid) : new ProcessSight.Gone(pid);
     }
 
-    /// Whether the process is dead but its parent has not waited for it yet. This happens in containers without an init
-    /// process.
-    private static boolean isZombie(long pid) {
+    /// A zombie is dead, but its parent has not waited for it yet. This happens in containers without an init process.
+    private static boolean isAlive(long pid) {
         try {
             String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
             int afterName = stat.lastIndexOf(") ");
-            return afterName >= 0 && stat.startsWith("Z", afterName + 2);
+            return !stat.startsWith("Z", afterName + 2);
         } catch (IOException _) {
-            return false;
+            // The process is gone, or the mount option hidepid hides it.
+            return ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isPresent();
         }
     }
 
@@ -96,30 +104,37 @@ public final class LocalPgpoolProbe {
         return settings.port() != 0
                 && settings.pcpPort() != 0
                 && isMute(
-                        new InetSocketAddress(settings.host(), settings.port()),
-                        GreetingProbe.SSL_REQUEST,
-                        new byte[0])
+                        new InetSocketAddress(settings.host(), settings.port()), greeting::exchange)
                 && settings.pcpIsMute()
                         .orElse(() ->
                                 isMute(
                                         new InetSocketAddress(
                                                 InetAddress.getLoopbackAddress(),
                                                 settings.pcpPort()),
-                                        SALT_REQUEST,
-                                        GOODBYE))
+                                        LocalPgpoolProbe::askForSalt))
                         .getAsBoolean();
     }
 
-    private static boolean isMute(InetSocketAddress port, byte[] question, byte[] farewell) {
+    private static void askForSalt(Socket socket) throws IOException {
+        socket.getOutputStream().write(SALT_REQUEST);
+        int _ = socket.getInputStream().read();
+        discardRest(socket);
+        socket.getOutputStream().write(GOODBYE);
+    }
+
+    /// A socket that is closed with unread data resets the connection.
+    private static void discardRest(Socket socket) throws IOException {
+        InputStream answer = socket.getInputStream();
+        answer.skipNBytes(answer.available());
+    }
+
+    private static boolean isMute(InetSocketAddress port, Exchange exchange) {
         int millis = (int) LifecheckLimits.HANG_ANSWER_MAX.toMillis();
         try (Socket socket = new Socket()) {
             socket.setSoTimeout(millis);
             socket.connect(port, millis);
-            socket.getOutputStream().write(question);
-            InputStream answer = socket.getInputStream();
-            int _ = answer.read();
-            answer.skipNBytes(answer.available());
-            socket.getOutputStream().write(farewell);
+            exchange.make(socket);
+            discardRest(socket);
             return false;
         } catch (SocketTimeoutException _) {
             return true;

@@ -16,14 +16,9 @@ import org.pgwatchdog.session.ServerAddresses;
 /// Tests whether a client would reach pgpool through the virtual IP, and reports at which step an attempt failed: name
 /// look-up, host, port, or pgpool's answer. Blocks: call it from its own thread.
 public final class VipProbe {
-    /// Length 8 and request code 80877104 (PostgreSQL frontend protocol, GSSENCRequest). Pgpool-II declines it.
-    private static final byte[] GSSENC_REQUEST = {0, 0, 0, 8, 0x04, (byte) 0xd2, 0x16, 0x30};
-
     private final Duration limit;
     private final int millis;
-
-    /// A Pgpool-II that has accepted a request for TLS logs the missing handshake, so it gets the other request from then on.
-    private volatile boolean offersTls;
+    private final QuietGreeting greeting = new QuietGreeting();
 
     /// @param limit the time limit for connecting, and again for the answer; a look-up by a silent name server takes as
     /// long as the resolver allows
@@ -67,11 +62,8 @@ public final class VipProbe {
     private VipSight greet(Socket socket, InetSocketAddress address, long begun) {
         try {
             socket.setSoTimeout(millis);
-            boolean avoidsTls = offersTls;
-            socket.getOutputStream().write(avoidsTls ? GSSENC_REQUEST : GreetingProbe.SSL_REQUEST);
-            int answer = socket.getInputStream().read();
-            offersTls = answer == (avoidsTls ? 'N' : 'S');
-            if (GreetingProbe.isGreeting(answer) || (avoidsTls && answer == 'G')) {
+            int answer = greeting.exchange(socket);
+            if (GreetingProbe.isGreeting(answer)) {
                 return new VipSight.Answered(
                         Duration.ofNanos(System.nanoTime() - begun),
                         NetUtil.toAddressString(address.getAddress()));

@@ -208,6 +208,19 @@ class LocalProbesTest {
         }
     }
 
+    /// It would log each handshake that does not follow.
+    @Test
+    void aPgpoolThatOffersTlsIsNotAskedForItAgain() throws IOException {
+        try (Listener clients = Listener.greeting("S")) {
+            LocalPgpoolProbe probe = new LocalPgpoolProbe(local(clients.port(), 1));
+            assertThat(probe.hangs()).isFalse();
+            assertThat(probe.hangs()).isFalse();
+            assertThat(clients.requests).hasSize(2);
+            assertThat(clients.requests.getFirst()).isEqualTo(GreetingProbe.SSL_REQUEST);
+            assertThat(clients.requests.getLast()).isNotEqualTo(GreetingProbe.SSL_REQUEST);
+        }
+    }
+
     private static boolean hangs(int port, int pcpPort) {
         return new LocalPgpoolProbe(local(port, pcpPort)).hangs();
     }
