@@ -62,9 +62,13 @@ class OneArchive {
     /// Signatures, modules and texts describe a single archive. The packages have the texts elsewhere, and native libraries
     /// beside the runtime's. A signature, such as Bouncy Castle's, would be checked at each start and keep classes out of
     /// the cache.
+    ///
+    /// Bouncy Castle's security providers are not used. If they were listed, Java would create them, with hundreds of classes,
+    /// while it searches for each provider that the reduced runtime lacks.
     private static boolean isNeeded(JarEntry entry) {
         String name = entry.getName();
         return !entry.isDirectory()
+                && !name.equals(SERVICES + "java.security.Provider")
                 && (name.startsWith(SERVICES) || !name.matches("(META|OSGI)-INF/.*|module-info\\.class"));
     }
 
