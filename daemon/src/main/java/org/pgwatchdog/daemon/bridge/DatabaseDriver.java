@@ -86,8 +86,18 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
         this.replication =
                 new ReplicationCheck.Settings(
                         backends.replication(),
-                        bridge.replication().period(),
+                        needsReplicationCheck(settings)
+                                ? bridge.replication().period()
+                                : Duration.ZERO,
                         bridge.failover().detachFalsePrimary());
+    }
+
+    /// The check logs in to every backend in each round. Its results serve the status, `auto_failback` and the daemon's own PCP
+    /// port. With `manage_replication`, the status has the lag from the keepers' reports instead.
+    static boolean needsReplicationCheck(WatchdogSettings settings) {
+        return !settings.replication().managed()
+                || settings.bridge().failover().autoFailback()
+                || settings.bridge().pcpListen().isPresent();
     }
 
     /// Starts the checks that the mode needs; returns at once.
