@@ -1,17 +1,20 @@
 #!/bin/sh
 # Process 1 of new namespaces (pid, mount, ipc, uts, cgroup) on its way to being systemd. Its root is
 # LOWER, this machine's or another system's, with a layer in memory on top, so that nothing it writes gets out, and all of
-# it is gone with the last process.
-#   boot.sh NAME CHECKOUT LOWER
+# it is gone with the last process. With a directory DISK, the layer is kept there for the next boot, and the host starts its
+# enabled services.
+#   boot.sh NAME CHECKOUT LOWER [DISK]
 set -eu
-name=$1 checkout=$2 lower=$3
+name=$1 checkout=$2 lower=$3 disk=${4:-}
 
 mount --make-rprivate /
 layer=/mnt
 mount -t tmpfs -o mode=755 tmpfs "$layer"
 root=$layer/root
-mkdir "$layer/upper" "$layer/work" "$root"
-mount -t overlay -o "lowerdir=$lower,upperdir=$layer/upper,workdir=$layer/work" overlay "$root"
+if [ -n "$disk" ]; then target=multi-user.target; else target=basic.target disk=$layer; fi
+if [ -d "$disk/upper" ]; then first_boot=''; else first_boot=yes; fi
+mkdir -p "$disk/upper" "$disk/work" "$root"
+mount -t overlay -o "lowerdir=$lower,upperdir=$disk/upper,workdir=$disk/work" overlay "$root"
 
 mount -t proc proc "$root/proc"
 mount -t sysfs sysfs "$root/sys"
@@ -37,25 +40,27 @@ for stream in 0:stdin 1:stdout 2:stderr; do
 done
 
 # What the tests bring, wherever this machine keeps it.
-mkdir "$root/checkout"
+mkdir -p "$root/checkout"
 mount --bind "$checkout" "$root/checkout"
 
-# A host without services of its own: of systemd's only the journal and the temporary files.
-rm -rf "$root"/etc/systemd/system/* "$root"/var/log/journal
-for link in "$root"/lib/systemd/system/*.target.wants/*; do
-    case ${link##*/} in
-        systemd-journald.service | systemd-journald*.socket | systemd-tmpfiles-setup.service) ;;
-        *) rm -f "$link" ;;
-    esac
-done
-rm -f "$root/lib/systemd/system/systemd-journald-audit.socket"
-# Images of containers have it, so that packages start and stop no service.
-rm -f "$root/usr/sbin/policy-rc.d"
-# The index of manual pages would be made anew at each installation.
-rm -f "$root/var/lib/man-db/auto-update"
-: >"$root/etc/fstab"
-rm -f "$root/etc/machine-id"
-tr -d - </proc/sys/kernel/random/uuid >"$root/etc/machine-id"
+if [ -n "$first_boot" ]; then
+    # A host without services of its own: of systemd's only the journal and the temporary files.
+    rm -rf "$root"/etc/systemd/system/* "$root"/var/log/journal
+    for link in "$root"/lib/systemd/system/*.target.wants/*; do
+        case ${link##*/} in
+            systemd-journald.service | systemd-journald*.socket | systemd-tmpfiles-setup.service) ;;
+            *) rm -f "$link" ;;
+        esac
+    done
+    rm -f "$root/lib/systemd/system/systemd-journald-audit.socket"
+    # Images of containers have it, so that packages start and stop no service.
+    rm -f "$root/usr/sbin/policy-rc.d"
+    # The index of manual pages would be made anew at each installation.
+    rm -f "$root/var/lib/man-db/auto-update"
+    : >"$root/etc/fstab"
+    rm -f "$root/etc/machine-id"
+    tr -d - </proc/sys/kernel/random/uuid >"$root/etc/machine-id"
+fi
 hostname "$name"
 
 mkdir "$root/old-root"
@@ -63,4 +68,4 @@ cd "$root"
 pivot_root . old-root
 exec chroot . /bin/sh -c 'umount -l /old-root && rmdir /old-root &&
     exec env -i container=other PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
-        /lib/systemd/systemd --unit=basic.target --log-target=console --show-status=0' </dev/null
+        /lib/systemd/systemd --unit="$0" --log-target=console --show-status=0' "$target" </dev/null

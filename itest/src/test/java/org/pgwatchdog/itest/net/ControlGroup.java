@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -63,6 +64,24 @@ public final class ControlGroup implements AutoCloseable {
             }
         }
         return pids;
+    }
+
+    /// The CPU time of all processes that have run in the group.
+    public Duration cpuTime() {
+        try {
+            String usage = Files.readAllLines(path.resolve("cpu.stat")).getFirst();
+            return Duration.ofNanos(1_000 * Long.parseLong(usage.replace("usage_usec ", "")));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public void setFrozen(boolean frozen) {
+        try {
+            Files.writeString(path.resolve("cgroup.freeze"), frozen ? "1" : "0");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /// Kills what is left in the group and removes it.

@@ -120,6 +120,19 @@ public final class TestHosts implements AutoCloseable {
         middle().ip("link", "set", ports.get(hosts.get(host)), "up");
     }
 
+    /// Gives the host a new network stack, as a boot does: only its own IP address and its MAC address remain, and its cable is
+    /// plugged in. Its former [Netns] is closed.
+    public synchronized Netns renew(int host) {
+        Netns old = hosts.get(host);
+        String mac = old.ip("-brief", "link", "show", "eth0").split("\\s+", -1)[2];
+        middle().ip("link", "del", ports.remove(old));
+        old.close();
+        Netns renewed = plugIn("h" + host, old.address());
+        renewed.ip("link", "set", "eth0", "address", mac);
+        hosts.set(host, renewed);
+        return renewed;
+    }
+
     /// Lets nothing pass from the first hosts to the second; the other direction stays open.
     public void cutOneWay(Set<Netns> from, Set<Netns> to) {
         String rules =

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.pgwatchdog.itest.net.Command;
 
 /// A release of Debian, newly installed, with its own Pgpool-II and PostgreSQL, as the files of [SystemdHost]s. Also
@@ -24,18 +25,27 @@ public enum DebianRelease {
     private static final Duration INSTALLATION = Duration.ofMinutes(15);
     private static final Path BASE = Path.of("target", "debian");
 
-    private final String packages;
+    private static final String ALWAYS =
+            "systemd,systemd-sysv,iproute2,iputils-ping,iputils-arping,sudo,procps,openssh-server,ca-certificates,"
+                    + "postgresql,pgpool2,";
+
+    private final String more;
 
     DebianRelease(String more) {
-        packages =
-                "systemd,systemd-sysv,iproute2,iputils-ping,iputils-arping,sudo,procps,openssh-server,ca-certificates,"
-                        + "postgresql,pgpool2,"
-                        + more;
+        this.more = more;
     }
 
     /// Makes the Debian package of pgwatchdog, which the scripts install.
     public static void build() throws IOException {
         build("deb");
+    }
+
+    /// The same, and returns the file on this machine.
+    public static Path buildDeb() throws IOException {
+        build();
+        try (Stream<Path> files = Files.list(BASE.resolve("packages"))) {
+            return files.filter(file -> file.toString().endsWith(".deb")).findFirst().orElseThrow();
+        }
     }
 
     /// Makes these packages of pgwatchdog. No others are in [#PACKAGES] afterwards.
@@ -48,7 +58,14 @@ public enum DebianRelease {
 
     /// The release in a directory, from the archive that this machine uses.
     public Path root() throws IOException {
-        Path root = BASE.resolve(codename()).toAbsolutePath();
+        return root(codename(), more);
+    }
+
+    /// The same in a directory of that name, with other additional packages, which are separated by commas. No service is
+    /// started during the installation.
+    public Path root(String name, String additional) throws IOException {
+        String packages = ALWAYS + additional;
+        Path root = BASE.resolve(name).toAbsolutePath();
         Path marker = root.resolve("installed");
         if (Files.exists(marker) && Files.readString(marker).equals(packages)) {
             return root;
@@ -58,6 +75,9 @@ public enum DebianRelease {
         Command.run(
                         INSTALLATION,
                         List.of(
+                                // Its mounts must not remain if it is killed.
+                                "unshare",
+                                "--mount",
                                 "debootstrap",
                                 "--variant=minbase",
                                 "--include=" + packages,

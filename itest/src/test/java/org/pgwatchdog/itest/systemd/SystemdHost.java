@@ -41,14 +41,16 @@ public final class SystemdHost implements AutoCloseable {
 
     private final Netns host;
     private final Path root;
+    private final Optional<Path> disk;
     private final ControlGroup group;
     private final StringBuffer log = new StringBuffer();
     private final Process namespaces;
     private final long systemd;
 
-    private SystemdHost(Netns host, Path root) {
+    private SystemdHost(Netns host, Path root, Optional<Path> disk) {
         this.host = host;
         this.root = root;
+        this.disk = disk;
         this.group = ControlGroup.of(host);
         try {
             this.namespaces = startNamespaces();
@@ -70,7 +72,13 @@ public final class SystemdHost implements AutoCloseable {
 
     /// The same with the files of another system, which is installed in the directory `root`.
     public static SystemdHost boot(Netns host, Path root) {
-        return new SystemdHost(host, root);
+        return new SystemdHost(host, root, Optional.empty());
+    }
+
+    /// The same for a host that can be booted again: it keeps its changes in the directory `disk`, and starts the services that
+    /// were enabled on it.
+    public static SystemdHost boot(Netns host, Path root, Path disk) {
+        return new SystemdHost(host, root, Optional.of(disk));
     }
 
     /// Why no systemd can be started on this machine; empty if one can.
@@ -141,6 +149,26 @@ public final class SystemdHost implements AutoCloseable {
         return run("journalctl", "--no-pager", "-o", "short-precise", "-u", unit).output();
     }
 
+    /// The CPU time that all processes of the host have used since it booted.
+    public Duration cpuTime() {
+        return group.cpuTime();
+    }
+
+    /// Suspends or resumes all processes of the host, which get no signal.
+    public void setFrozen(boolean frozen) {
+        group.setFrozen(frozen);
+    }
+
+    /// Has systemd stop all services, and waits until it has exited.
+    public void shutDown(Duration limit) {
+        if (!namespaces.isAlive()) {
+            throw new IllegalStateException(this + " is not running");
+        }
+        // The command itself can be killed by the shutdown.
+        run("systemctl", "poweroff");
+        Await.untilTrue("shutdown of " + this, limit, () -> !namespaces.isAlive());
+    }
+
     /// Ends everything at once, as if the power went. Addresses stay where they are.
     @Override
     public void close() {
@@ -178,7 +206,8 @@ public final class SystemdHost implements AutoCloseable {
                         checkout.resolve("itest/src/test/resources/systemd/boot.sh").toString(),
                         host.name(),
                         checkout.toString(),
-                        root.toString());
+                        root.toString(),
+                        disk.map(Path::toString).orElse(""));
         List<String> words = group.inHere(host.inHere(Command.joined(unshare, boot)));
         Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
         process.getOutputStream().close();
