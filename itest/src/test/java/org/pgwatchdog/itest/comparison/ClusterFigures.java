@@ -1,0 +1,144 @@
+package org.pgwatchdog.itest.comparison;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.itest.systemd.DebianRelease;
+import org.pgwatchdog.itest.systemd.SystemdHost;
+
+/// Takes the runs that the file of results still lacks, and prints the table of all results. Only one cluster exists at a time.
+/// The clusters take turns in each repetition, so that a change of the machine's speed affects all of them.
+///
+/// Arguments: the directory for the results, the user's working directory, and the [Options]. It exits with 1 if a run failed.
+public final class ClusterFigures {
+    private static final String NEW_TABLE =
+            "SET ROLE %s; DROP TABLE IF EXISTS written; CREATE TABLE written (n bigint PRIMARY KEY)"
+                    .formatted(Site.APP);
+
+    private final Options options;
+    private final Path output;
+    private final Results results;
+    private @Nullable Path deb;
+    private boolean failed;
+
+    private ClusterFigures(Options options, Path output) {
+        this.options = options;
+        this.output = output;
+        this.results = new Results(output.resolve("cluster.tsv"));
+        this.deb = options.deb().orElse(null);
+    }
+
+    public static void main(String[] arguments) throws IOException {
+        Options options;
+        Path directory = Path.of(arguments[1]);
+        try {
+            options = Options.of(Stream.of(arguments).skip(2).toList(), directory);
+            SystemdHost.obstacle()
+                    .ifPresent(why -> {
+                        throw new IllegalArgumentException(why);
+                    });
+        } catch (IllegalArgumentException e) {
+            System.err.println("bench/run cluster: " + e.getMessage());
+            System.exit(2);
+            return;
+        }
+        Path output = Files.createDirectories(directory.resolve(arguments[0]));
+        ClusterFigures figures = new ClusterFigures(options, output);
+        for (int repetition = 1; repetition <= options.repetitions(); repetition++) {
+            for (String cluster : options.clusters()) {
+                figures.complete(cluster, repetition);
+            }
+        }
+        System.out.print(figures.results.table(Options.CLUSTERS));
+        System.exit(figures.failed ? 1 : 0);
+    }
+
+    /// Takes the rows that have fewer runs than that on a new cluster. After a failed run, it continues on another one.
+    private void complete(String cluster, int runs) throws IOException {
+        while (!missing(cluster, runs).isEmpty()) {
+            System.err.println("  creating the cluster " + cluster + " for run " + runs);
+            Path root = DebianRelease.BOOKWORM.root("comparison", PatroniCluster.PACKAGES);
+            try (Site site = new Site(product(cluster), root)) {
+                install(site, cluster);
+                List<Row> rows = missing(cluster, runs);
+                for (Row row : rows) {
+                    if (!measure(site, cluster, row)
+                            || (row != rows.getLast() && !recovers(site))) {
+                        failed = true;
+                        break;
+                    }
+                }
+            }
+        }
+    }
+
+    private List<Row> missing(String cluster, int runs) throws IOException {
+        List<Row> missing = new ArrayList<>();
+        for (Row row : options.rowsOf(cluster)) {
+            if (results.runs(cluster, row).size() < runs) {
+                missing.add(row);
+            }
+        }
+        return missing;
+    }
+
+    /// A cluster that cannot be created ends the program, because the next attempt would fail, too.
+    private void install(Site site, String cluster) throws IOException {
+        try {
+            site.install();
+        } catch (RuntimeException | AssertionError e) {
+            throw new IOException("cannot create " + cluster + "; see " + keepLogs(site, e), e);
+        }
+    }
+
+    private boolean measure(Site site, String cluster, Row row) throws IOException {
+        try {
+            int primary = site.awaitHealth();
+            site.sql(primary, Site.APP, NEW_TABLE).orThrow();
+            String hosts =
+                    "primary %s, virtual IP on %s"
+                            .formatted(Site.name(primary), Site.name(site.vipHolder()));
+            List<Double> figures = row.measure(site, primary, options.idleAge());
+            String load = Files.readAllLines(Path.of("/proc/loadavg")).getFirst().split(" ", 2)[0];
+            String note = hosts + ", load " + load;
+            if (figures.contains(Double.POSITIVE_INFINITY)) {
+                note += ", see " + keepLogs(site, "no recovery in time");
+            }
+            results.add(cluster, row, figures, note);
+            return true;
+        } catch (RuntimeException | AssertionError e) {
+            results.addFailure(cluster, row, "see " + keepLogs(site, e));
+            return false;
+        }
+    }
+
+    /// A cluster that does not recover from one row must not make the next one fail.
+    private boolean recovers(Site site) throws IOException {
+        try {
+            site.awaitHealth();
+            return true;
+        } catch (AssertionError e) {
+            System.err.println("  the cluster has not recovered; see " + keepLogs(site, e));
+            return false;
+        }
+    }
+
+    private Path keepLogs(Site site, Object failure) throws IOException {
+        Path log = output.resolve("cluster-" + Instant.now().getEpochSecond() + ".log");
+        return Files.writeString(log, failure + "\n\n" + site.journals());
+    }
+
+    private Product product(String cluster) throws IOException {
+        if (cluster.equals(Options.PATRONI)) {
+            return new PatroniCluster();
+        }
+        Path built = deb == null ? DebianRelease.buildDeb() : deb;
+        deb = built;
+        return new ReadmeCluster(built, !cluster.equals(Options.ASYNCHRONOUS));
+    }
+}

@@ -1,0 +1,197 @@
+package org.pgwatchdog.itest.comparison;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.pgwatchdog.itest.comparison.Writers.Commit;
+import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.Netns;
+
+/// Causes one fault on a healthy cluster while [Writers] use the virtual IP, measures what they see, and repairs the fault.
+/// Each method returns the figures that its [Row] names.
+record Faults(Site site, int primary) {
+    /// How long the clients must have worked without an error before a fault, and after a reboot.
+    private static final Duration STEADY = Duration.ofSeconds(5);
+
+    /// How long the clients go on after the first commit of the new primary, because a second pause can follow.
+    private static final Duration AFTERWARDS = Duration.ofSeconds(5);
+
+    /// After this time without a new primary, the cluster is considered to need an operator.
+    private static final Duration FAILOVER_MAX = Duration.ofMinutes(2);
+
+    List<Double> hostOff() {
+        return failover(() -> site.powerOff(primary));
+    }
+
+    List<Double> hostPartitioned() {
+        return failover(() -> site.network().isolate(primary));
+    }
+
+    /// The host is also disconnected, because the kernel of a frozen machine does not answer.
+    List<Double> hostFrozen() {
+        return failover(() -> {
+            site.network().pullCable(primary);
+            site.machine(primary).setFrozen(true);
+        });
+    }
+
+    List<Double> postmasterKilled() {
+        String pid = query("SELECT split_part(pg_read_file('postmaster.pid'), E'\\n', 1)");
+        return failover(() -> site.shell(primary, "kill -KILL " + Long.parseLong(pid)));
+    }
+
+    /// Patroni accepts only its synchronous standby as the successor.
+    List<Double> switchover() {
+        String address =
+                query(
+                        "SELECT host(client_addr) FROM pg_stat_replication ORDER BY sync_state = 'async', 1 LIMIT 1");
+        int successor = Site.ALL.stream().map(site::address).toList().indexOf(address);
+        return failover(() -> site.shell(primary, site.product().switchover(successor)));
+    }
+
+    /// The time counts from the moment at which the power returns.
+    List<Double> powerFailure(List<Integer> returning) {
+        List<Commit> commits;
+        double seconds;
+        try (Writers writers = steadyWriters(site.network().vip())) {
+            Site.inParallel(Site.ALL, site::powerOff);
+            long powerOn = System.nanoTime();
+            Site.inParallel(returning, site::boot);
+            seconds = pauseUntilFailover(writers, powerOn);
+            commits = writers.commits();
+        }
+        return List.of(seconds, lostAfterRepair(commits));
+    }
+
+    /// Only the other hosts are cut off, so clients still reach the old primary. Some of them use its host's own address,
+    /// because the virtual IP may be elsewhere.
+    List<Double> partitionWithClients() {
+        Writers direct = steadyWriters(site.address(primary));
+        List<Commit> commits;
+        try (direct;
+                Writers writers = steadyWriters(site.network().vip())) {
+            Set<Netns> others =
+                    Site.allBut(primary).stream()
+                            .map(site.network()::host)
+                            .collect(Collectors.toSet());
+            site.network().cut(Set.of(site.network().host(primary)), others);
+            Await.untilTrue("a promotion", FAILOVER_MAX, this::isAnotherPrimary);
+            Waiting.sleep(AFTERWARDS);
+            commits = writers.commits();
+        }
+        return List.of(
+                lostAfterRepair(
+                        Stream.concat(commits.stream(), direct.commits().stream()).toList()));
+    }
+
+    private boolean isAnotherPrimary() {
+        return Site.allBut(primary).stream()
+                .map(host -> site.sql(host, "postgres", "SELECT pg_is_in_recovery()"))
+                .anyMatch(answer -> answer.output().equals("f\n"));
+    }
+
+    List<Double> rebootOfStandby() {
+        int holder = site.vipHolder();
+        return reboot(
+                Site.allBut(primary).stream()
+                        .filter(host -> host != holder)
+                        .findFirst()
+                        .orElseThrow());
+    }
+
+    /// Measures until the host is a full member again, because its return can disturb clients, too.
+    List<Double> reboot(int host) {
+        try (Writers writers = steadyWriters(site.network().vip())) {
+            long begin = System.nanoTime();
+            site.reboot(host);
+            site.awaitHealth();
+            Waiting.sleep(AFTERWARDS);
+            awaitSteady(writers);
+            return List.of(
+                    (double) writers.failedConnectionsSince(begin),
+                    longestPause(writers.commits(), begin, System.nanoTime()));
+        }
+    }
+
+    private List<Double> failover(Runnable fault) {
+        List<Commit> commits;
+        double seconds;
+        try (Writers writers = steadyWriters(site.network().vip())) {
+            long begin = System.nanoTime();
+            fault.run();
+            seconds = pauseUntilFailover(writers, begin);
+            commits = writers.commits();
+        }
+        return List.of(seconds, lostAfterRepair(commits));
+    }
+
+    /// Waits until another postmaster has acknowledged a commit.
+    ///
+    /// @return the longest pause since `begin` in seconds; infinite if there was no such commit in time
+    private static double pauseUntilFailover(Writers writers, long begin) {
+        String old = writers.commits().getFirst().postmaster();
+        while (writers.commits().getLast().postmaster().equals(old)) {
+            if (System.nanoTime() - begin > FAILOVER_MAX.toNanos()) {
+                return Double.POSITIVE_INFINITY;
+            }
+            Waiting.sleep(Duration.ofMillis(200));
+        }
+        Waiting.sleep(AFTERWARDS);
+        return longestPause(writers.commits(), begin, System.nanoTime());
+    }
+
+    /// The longest time without an acknowledged commit between these moments, in seconds.
+    private static double longestPause(List<Commit> commits, long begin, long end) {
+        long[] times =
+                LongStream.concat(
+                                LongStream.of(0, end - begin),
+                                commits.stream().mapToLong(commit -> commit.time() - begin))
+                        .filter(time -> time >= 0 && time <= end - begin)
+                        .sorted()
+                        .toArray();
+        long longest = 0;
+        for (int i = 1; i < times.length; i++) {
+            longest = Math.max(longest, times[i] - times[i - 1]);
+        }
+        return longest / 1e9;
+    }
+
+    /// The acknowledged rows that the primary lacks once all hosts replicate again.
+    private double lostAfterRepair(List<Commit> commits) {
+        site.repair();
+        Set<Long> stored =
+                site.sql(site.awaitReplication(), Site.APP, "SELECT n FROM written")
+                        .orThrow()
+                        .output()
+                        .lines()
+                        .map(Long::valueOf)
+                        .collect(Collectors.toSet());
+        return (double) commits.stream().filter(commit -> !stored.contains(commit.row())).count();
+    }
+
+    private Writers steadyWriters(String address) {
+        Writers writers = new Writers(site.network().client(), address);
+        try {
+            awaitSteady(writers);
+            return writers;
+        } catch (AssertionError e) {
+            writers.close();
+            throw e;
+        }
+    }
+
+    private static void awaitSteady(Writers writers) {
+        Await.until(
+                "clients that write without errors",
+                Site.PATIENCE,
+                () -> Optional.of(writers.lastError()).filter(_ -> !writers.areSteadyFor(STEADY)));
+    }
+
+    private String query(String query) {
+        return site.sql(primary, "postgres", query).orThrow().output().strip();
+    }
+}

@@ -1,0 +1,92 @@
+package org.pgwatchdog.itest.comparison;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/// The options of `bench/run cluster`.
+///
+/// @param deb the package to measure; if empty, it is built from the checkout
+record Options(
+        List<String> clusters,
+        List<Row> rows,
+        int repetitions,
+        Duration idleAge,
+        Optional<Path> deb) {
+    static final String PGWATCHDOG = "pgwatchdog";
+    static final String PATRONI = "patroni";
+    static final String ASYNCHRONOUS = "asynchronous";
+    static final List<String> CLUSTERS = List.of(PGWATCHDOG, PATRONI, ASYNCHRONOUS);
+
+    /// @param words names and values, alternating
+    /// @param directory where a relative path begins
+    /// @throws IllegalArgumentException with a message for the user
+    static Options of(List<String> words, Path directory) {
+        List<String> keys = Arrays.stream(Row.values()).map(Row::key).toList();
+        List<String> clusters = CLUSTERS;
+        List<String> rows = keys;
+        int repetitions = 10;
+        int idleMinutes = 10;
+        Optional<Path> deb = Optional.empty();
+        for (int i = 0; i < words.size(); i += 2) {
+            String name = words.get(i);
+            if (i + 1 == words.size()) {
+                throw new IllegalArgumentException(name + " needs a value");
+            }
+            String value = words.get(i + 1);
+            switch (name) {
+                case "--clusters" -> clusters = choice(name, value, CLUSTERS);
+                case "--rows" -> rows = choice(name, value, keys);
+                case "--repetitions" -> repetitions = number(name, value);
+                case "--idle-minutes" -> idleMinutes = number(name, value);
+                case "--package" -> deb = Optional.of(file(directory.resolve(value)));
+                default ->
+                        throw new IllegalArgumentException(
+                                "unknown option '"
+                                        + name
+                                        + "'; --clusters, --rows, --repetitions, --idle-minutes or --package");
+            }
+        }
+        return new Options(
+                clusters,
+                rows.stream().map(key -> Row.values()[keys.indexOf(key)]).toList(),
+                repetitions,
+                Duration.ofMinutes(idleMinutes),
+                deb);
+    }
+
+    /// The asynchronous cluster serves only to show the cost of synchronous replication, unless it is the only one chosen.
+    List<Row> rowsOf(String cluster) {
+        return cluster.equals(ASYNCHRONOUS) && clusters.size() > 1
+                ? rows.stream().filter(row -> row == Row.PGBENCH).toList()
+                : rows;
+    }
+
+    private static List<String> choice(String name, String value, List<String> known) {
+        List<String> chosen = List.of(value.strip().split("[ ,]+", -1));
+        if (!known.containsAll(chosen)) {
+            throw new IllegalArgumentException(
+                    "%s is '%s', but must be a list of: %s"
+                            .formatted(name, value, String.join(" ", known)));
+        }
+        return known.stream().filter(chosen::contains).toList();
+    }
+
+    private static int number(String name, String value) {
+        if (!value.matches("[0-9]{1,4}")) {
+            throw new IllegalArgumentException(
+                    name + " is '" + value + "', but must be a number from 0 to 9999");
+        }
+        return Integer.parseInt(value);
+    }
+
+    private static Path file(Path path) {
+        if (!Files.isRegularFile(path)) {
+            throw new IllegalArgumentException("--package: there is no file " + path);
+        }
+        return path;
+    }
+}

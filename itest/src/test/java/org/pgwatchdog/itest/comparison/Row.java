@@ -1,0 +1,77 @@
+package org.pgwatchdog.itest.comparison;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+
+/// The measurements, in the order in which they are taken. Each has one line in the table for each of its figures.
+enum Row {
+    IDLE(
+            "idle",
+            new Figure("CPU of the cluster manager, % of a core", 1),
+            new Figure("its memory (RSS), MB", 0),
+            new Figure("CPU of the whole host, % of a core", 1)),
+    STALE_READS("reads that miss the session's own commit", new Figure("of " + Workloads.READS, 0)),
+    PGBENCH(
+            "pgbench",
+            new Figure("latency with 1 client, ms", 2),
+            new Figure("transactions per second with 8 clients", 0)),
+    OFF("primary's host off", Figure.PAUSE, Figure.LOST),
+    PARTITIONED("primary's host partitioned", Figure.PAUSE, Figure.LOST),
+    FROZEN("primary's host frozen", Figure.PAUSE, Figure.LOST),
+    KILLED("postmaster killed", Figure.PAUSE, Figure.LOST),
+    SWITCHOVER("planned switchover", Figure.PAUSE, Figure.LOST),
+    POWER("all hosts lose power and boot", Figure.PAUSE, Figure.LOST),
+    POWER_WITHOUT_PRIMARY("the same, but the primary's host stays off", Figure.PAUSE, Figure.LOST),
+    LOST_ROWS("partition in which clients still reach the primary", Figure.LOST),
+    REBOOT_STANDBY("a standby's host reboots", Figure.REFUSED, Figure.PAUSE),
+    REBOOT_VIP("the host with the virtual IP reboots", Figure.REFUSED, Figure.PAUSE);
+
+    /// @param decimals how many the table shows
+    record Figure(String name, int decimals) {
+        static final Figure PAUSE = new Figure("seconds without writes", 1);
+        static final Figure LOST = new Figure("acknowledged rows lost", 0);
+        static final Figure REFUSED = new Figure("failed connections", 0);
+    }
+
+    private final String title;
+    private final List<Figure> figures;
+
+    Row(String title, Figure... figures) {
+        this.title = title;
+        this.figures = List.of(figures);
+    }
+
+    /// Its name in the option `--rows` and in the file of results.
+    String key() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    String title() {
+        return title;
+    }
+
+    List<Figure> figures() {
+        return figures;
+    }
+
+    /// Takes the measurement once on a healthy cluster, and returns a value for each figure.
+    List<Double> measure(Site site, int primary, Duration idleAge) {
+        Faults faults = new Faults(site, primary);
+        return switch (this) {
+            case IDLE -> new IdleCost(site).after(idleAge);
+            case STALE_READS -> new Workloads(site).missedReads();
+            case PGBENCH -> new Workloads(site).pgbench();
+            case OFF -> faults.hostOff();
+            case PARTITIONED -> faults.hostPartitioned();
+            case FROZEN -> faults.hostFrozen();
+            case KILLED -> faults.postmasterKilled();
+            case SWITCHOVER -> faults.switchover();
+            case POWER -> faults.powerFailure(Site.ALL);
+            case POWER_WITHOUT_PRIMARY -> faults.powerFailure(Site.allBut(primary));
+            case LOST_ROWS -> faults.partitionWithClients();
+            case REBOOT_STANDBY -> faults.rebootOfStandby();
+            case REBOOT_VIP -> faults.reboot(site.vipHolder());
+        };
+    }
+}

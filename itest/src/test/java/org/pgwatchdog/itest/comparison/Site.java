@@ -1,0 +1,212 @@
+package org.pgwatchdog.itest.comparison;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.Command;
+import org.pgwatchdog.itest.net.Layout;
+import org.pgwatchdog.itest.net.TestHosts;
+import org.pgwatchdog.itest.net.WorkingDirectory;
+import org.pgwatchdog.itest.systemd.SystemdHost;
+
+/// Three hosts `pg1` to `pg3` that run one [Product], and a client on the same switch. Hosts are numbered from 0.
+final class Site implements AutoCloseable {
+    static final List<Integer> ALL = List.of(0, 1, 2);
+
+    /// The port of Pgpool-II and of HAProxy.
+    static final int PORT = 9999;
+
+    /// The name of the application's user and database.
+    static final String APP = "app";
+
+    static final String PASSWORD = "secret";
+
+    /// The limit for each command, and for the recovery of the cluster.
+    static final Duration PATIENCE = Duration.ofMinutes(4);
+
+    private final Product product;
+    private final Path root;
+    private final TestHosts network = TestHosts.create(Layout.SWITCH, ALL.size(), 0);
+    private final WorkingDirectory disks = WorkingDirectory.of(network);
+    private final Map<Integer, SystemdHost> running = new ConcurrentHashMap<>();
+
+    /// @param root the installed Debian, on top of which each host has its own disk
+    Site(Product product, Path root) {
+        this.product = product;
+        this.root = root;
+    }
+
+    /// Boots the hosts for the first time, and creates the cluster and the application's database.
+    void install() {
+        String names =
+                ALL.stream()
+                        .map(host -> address(host) + " " + name(host) + "\n")
+                        .collect(Collectors.joining("", "127.0.0.1 localhost\n", ""));
+        inParallel(ALL, this::boot);
+        inParallel(
+                ALL,
+                host -> {
+                    machine(host).write("/etc/hosts", names);
+                    shell(
+                            host,
+                            "echo " + name(host) + " >/etc/hostname; hostname -F /etc/hostname");
+                    product.install(this, host);
+                });
+        int primary = awaitHealth();
+        sql(primary, "postgres", "CREATE USER %s PASSWORD '%s'".formatted(APP, PASSWORD)).orThrow();
+        sql(primary, "postgres", "CREATE DATABASE %1$s OWNER %1$s".formatted(APP)).orThrow();
+    }
+
+    static String name(int host) {
+        return "pg" + (host + 1);
+    }
+
+    static List<Integer> allBut(int host) {
+        return ALL.stream().filter(other -> other != host).toList();
+    }
+
+    static void inParallel(List<Integer> hosts, IntConsumer action) {
+        CompletableFuture.allOf(
+                        hosts.stream()
+                                .map(host ->
+                                        CompletableFuture.runAsync(
+                                                () -> action.accept(host),
+                                                Thread.ofPlatform().daemon()::start))
+                                .toArray(CompletableFuture[]::new))
+                .join();
+    }
+
+    Product product() {
+        return product;
+    }
+
+    TestHosts network() {
+        return network;
+    }
+
+    String address(int host) {
+        return network.layout().addressOf(host);
+    }
+
+    SystemdHost machine(int host) {
+        return Optional.ofNullable(running.get(host))
+                .orElseThrow(() -> new IllegalStateException(name(host) + " is off"));
+    }
+
+    /// Runs a script as root. It must succeed.
+    String shell(int host, String script) {
+        return machine(host).run(PATIENCE, "sh", "-ec", script).orThrow().output();
+    }
+
+    /// Sends a query to the host's own server, as the superuser.
+    Command sql(int host, String database, String query) {
+        return machine(host).runAs("postgres", "psql", "-XAtq", "-d", database, "-c", query);
+    }
+
+    void boot(int host) {
+        running.put(host, SystemdHost.boot(network.renew(host), root, disks.directory(name(host))));
+    }
+
+    /// The cable goes first, so that the other hosts learn nothing from the end of the processes.
+    void powerOff(int host) {
+        synchronized (network) {
+            network.pullCable(host);
+        }
+        machine(host).close();
+        running.remove(host);
+    }
+
+    void reboot(int host) {
+        machine(host).shutDown(PATIENCE);
+        powerOff(host);
+        boot(host);
+    }
+
+    /// Ends all faults.
+    void repair() {
+        List<Integer> off = ALL.stream().filter(host -> !running.containsKey(host)).toList();
+        network.heal();
+        running.values().forEach(machine -> machine.setFrozen(false));
+        inParallel(off, this::boot);
+    }
+
+    int vipHolder() {
+        return network.holders().iterator().next();
+    }
+
+    /// Waits until two standbys stream from the only primary, and returns its host.
+    int awaitReplication() {
+        String standbys = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'";
+        return awaitPrimary(primary ->
+                Optional.of(sql(primary, "postgres", standbys).output().strip())
+                        .filter(count -> !count.equals("2"))
+                        .map(count -> "streaming standbys: " + count));
+    }
+
+    /// Waits until the cluster could survive the next fault, and returns the host of the primary.
+    int awaitHealth() {
+        return awaitPrimary(this::problem);
+    }
+
+    private int awaitPrimary(IntFunction<Optional<String>> problem) {
+        AtomicInteger found = new AtomicInteger();
+        Await.until(
+                "the recovery of the cluster",
+                PATIENCE,
+                () -> {
+                    List<Integer> primaries = primaries();
+                    if (primaries.size() != 1) {
+                        return Optional.of("primaries: " + primaries);
+                    }
+                    found.set(primaries.getFirst());
+                    return problem.apply(found.get());
+                });
+        return found.get();
+    }
+
+    private Optional<String> problem(int primary) {
+        Set<Integer> holders = network.holders();
+        if (holders.size() != 1) {
+            return Optional.of("hosts with the virtual IP: " + holders);
+        }
+        String standbys =
+                "SELECT count(*), bool_or(sync_state <> 'async') FROM pg_stat_replication WHERE state = 'streaming'";
+        String found = sql(primary, "postgres", standbys).output().strip();
+        return found.equals(product.isSynchronous() ? "2|t" : "2|f")
+                ? product.problem(machine(primary))
+                : Optional.of("streaming standbys, and whether one is synchronous: " + found);
+    }
+
+    private List<Integer> primaries() {
+        return ALL.stream()
+                .filter(host ->
+                        sql(host, "postgres", "SELECT pg_is_in_recovery()").output().equals("f\n"))
+                .toList();
+    }
+
+    /// The last lines of the journals of the running hosts.
+    String journals() {
+        return running.values().stream()
+                .map(machine -> machine.run("journalctl", "-o", "short-precise", "-n", "2000"))
+                .map(Command::output)
+                .collect(Collectors.joining("\n"));
+    }
+
+    @Override
+    public void close() {
+        try (disks;
+                network) {
+            running.values().forEach(SystemdHost::close);
+        }
+    }
+}
