@@ -246,7 +246,7 @@ final class NodeCluster implements Cluster {
 
     @Override
     public Optional<String> switchOver(int successor) {
-        clients.hold(SWITCHOVER_HOLD);
+        clients.holdAfterLogins(SWITCHOVER_HOLD);
         Optional<String> refusal = refusal(bridge.switchOver(successor));
         refusal.ifPresent(_ -> clients.release());
         return refusal;

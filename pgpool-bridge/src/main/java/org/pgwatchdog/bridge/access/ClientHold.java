@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.pgwatchdog.bridge.pool.PoolAccess;
@@ -18,6 +19,12 @@ import org.pgwatchdog.command.time.Waits;
 public final class ClientHold implements AutoCloseable {
     /// The longest wait for a change of the pool. One that takes longer is a search for a primary, which serves nobody.
     private static final Duration CHANGE_MAX = Duration.ofMillis(700);
+
+    /// The same for an attachment, in which pgpool logs in to every backend.
+    private static final Duration ATTACH_MAX = Duration.ofSeconds(2);
+
+    /// How long a planned change waits for the logins that are in progress.
+    private static final Duration LOGIN_MAX = Duration.ofMillis(500);
 
     /// Pgpool sleeps for a second after a change, and begins the next one only then.
     private static final Duration SLEEP_MAX = Duration.ofMillis(1500);
@@ -59,14 +66,56 @@ public final class ClientHold implements AutoCloseable {
     ///
     /// @param limit they go on by themselves after this time
     public synchronized void hold(Duration limit) {
+        boolean _ = begin(limit, _ -> true);
+    }
+
+    /// The same before a planned change: logins that are in progress complete first, because the change would make them fail.
+    /// Open sessions continue until then. Blocks for a moment.
+    public void holdAfterLogins(Duration limit) {
+        holdAfterLogins(limit, LOGIN_MAX);
+    }
+
+    /// @param logins how long to wait for them
+    void holdAfterLogins(Duration limit, Duration logins) {
+        long hold;
+        synchronized (this) {
+            if (!begin(limit.plus(logins), child -> !child.hasClient())) {
+                return;
+            }
+            hold = holds;
+        }
+        boolean _ = Waits.until(logins, LOOK, () -> !resumeLogins(hold));
+        suspendAll(hold);
+    }
+
+    /// @return whether a new hold has begun
+    private synchronized boolean begin(Duration limit, Predicate<PoolProcess> suspended) {
         if (closed || !held.isEmpty()) {
-            return;
+            return false;
         }
         held = children();
-        held.forEach(child -> child.signal(PoolProcess.SIGSTOP));
+        held.stream().filter(suspended).forEach(child -> child.signal(PoolProcess.SIGSTOP));
         long hold = ++holds;
         CompletableFuture.delayedExecutor(limit.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> release(hold));
+        return true;
+    }
+
+    /// A process may have accepted a connection just before it was suspended.
+    ///
+    /// @return whether a login is in progress
+    private synchronized boolean resumeLogins(long hold) {
+        List<PoolProcess> logins =
+                held.stream().filter(child -> hold == holds && child.isLoggingIn()).toList();
+        logins.forEach(child -> child.signal(PoolProcess.SIGCONT));
+        return !logins.isEmpty();
+    }
+
+    private synchronized void suspendAll(long hold) {
+        if (hold == holds && !held.isEmpty()) {
+            held = Stream.concat(held.stream(), children().stream()).distinct().toList();
+            held.forEach(child -> child.signal(PoolProcess.SIGSTOP));
+        }
     }
 
     private synchronized void release(long hold) {
@@ -86,6 +135,17 @@ public final class ClientHold implements AutoCloseable {
     /// Only its main process shows when that is: it waits in `select` while it has nothing to do, and sleeps after each change
     /// (native `failover`). Where the kernel does not tell that, no hold begins.
     PoolAccess.Verdict during(Supplier<PoolAccess.Verdict> request) {
+        return during(request, BUSY_MAX, () -> hold(CHANGE_MAX));
+    }
+
+    /// The same for an attachment, which is less urgent than a detachment.
+    PoolAccess.Verdict duringAttachment(Supplier<PoolAccess.Verdict> request) {
+        return during(request, LOGIN_MAX, () -> holdAfterLogins(ATTACH_MAX));
+    }
+
+    /// @param busy how long to wait for a main process that is busy
+    private PoolAccess.Verdict during(
+            Supplier<PoolAccess.Verdict> request, Duration busy, Runnable hold) {
         Optional<PoolProcess> main = traces.flatMap(PoolTraces::main);
         if (main.isEmpty()) {
             return request.get();
@@ -93,8 +153,8 @@ public final class ClientHold implements AutoCloseable {
         try {
             boolean _ =
                     Waits.until(SLEEP_MAX, LOOK, () -> !waits(main.get(), "nanosleep", "do_wait"));
-            if (Waits.until(BUSY_MAX, LOOK, () -> waits(main.get(), "select", "poll"))) {
-                hold(CHANGE_MAX);
+            if (Waits.until(busy, LOOK, () -> waits(main.get(), "select", "poll"))) {
+                hold.run();
             }
             PoolAccess.Verdict verdict = request.get();
             if (verdict.accepted()) {
@@ -116,7 +176,7 @@ public final class ClientHold implements AutoCloseable {
         traces.flatMap(PoolTraces::main)
                 .ifPresent(main ->
                         Waits.until(
-                                CHANGE_MAX, LOOK, () -> !isHolding() || waits(main, "nanosleep")));
+                                ATTACH_MAX, LOOK, () -> !isHolding() || waits(main, "nanosleep")));
     }
 
     private synchronized boolean isHolding() {

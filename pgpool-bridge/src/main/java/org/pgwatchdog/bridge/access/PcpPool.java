@@ -160,7 +160,9 @@ public final class PcpPool implements PoolAccess {
         if (change instanceof PoolChange.Detach(int id)) {
             sessions.freeWorker(id);
         }
-        return hold.during(() -> request(change));
+        return change instanceof PoolChange.Attach
+                ? hold.duringAttachment(() -> request(change))
+                : hold.during(() -> request(change));
     }
 
     private Verdict request(PoolChange change) {

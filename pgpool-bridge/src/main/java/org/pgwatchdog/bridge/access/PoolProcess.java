@@ -68,6 +68,11 @@ record PoolProcess(long pid) {
         return servesClients(title) && !title.startsWith(TITLE + "wait for ");
     }
 
+    /// Whether it has accepted a connection whose login is not complete (native `get_connection`).
+    boolean isLoggingIn() {
+        return read("cmdline").startsWith(TITLE + "accept connection");
+    }
+
     /// The function of the kernel in which it waits; `0` if it runs, or if the kernel does not tell.
     String waitsIn() {
         return read("wchan");

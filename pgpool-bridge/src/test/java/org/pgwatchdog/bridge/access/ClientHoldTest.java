@@ -40,11 +40,15 @@ final class ClientHoldTest {
         Path pidFile = Files.writeString(directory.resolve("pgpool.pid"), pool.pid() + "\n");
         traces = new PoolTraces(pidFile, directory.resolve("pgpool_status"));
         hold = ClientHold.of(traces);
+        awaitChildren(4);
+    }
+
+    private void awaitChildren(int count) {
         await().until(() ->
                 pool.children()
                                 .filter(child -> read(child, "cmdline").startsWith("pgpool: "))
                                 .count()
-                        == 4);
+                        == count);
     }
 
     @AfterEach
@@ -81,6 +85,37 @@ final class ClientHoldTest {
                     return new PoolAccess.Verdict(true, "");
                 });
 
+        assertThat(stopped()).isEmpty();
+    }
+
+    /// The login ends once the idle process is suspended, and notes the state of the open session at that moment.
+    @Test
+    void aPlannedHoldLetsALoginInProgressContinue(@TempDir Path directory) throws IOException {
+        endPool();
+        Path script =
+                Files.writeString(
+                        directory.resolve("pool"),
+                        """
+                        (exec -a "$1" sleep 600) & idle=$!
+                        (exec -a "$2" sleep 600) & busy=$!
+                        export idle busy
+                        (exec -a "pgpool: accept connection" bash -c '
+                            until read -r _ _ state _ </proc/$idle/stat && [ $state = T ]; do :; done
+                            read -r _ _ state _ </proc/$busy/stat
+                            exec -a "pgpool: app db 10.0.0.2(40000) idle, session was $state" sleep 600') &
+                        wait
+                        """);
+        pool = new ProcessBuilder("bash", script.toString(), IDLE, BUSY).start();
+        Files.writeString(traces.pidFile(), pool.pid() + "\n");
+        awaitChildren(3);
+
+        hold.holdAfterLogins(LONG, LONG);
+
+        await().untilAsserted(() ->
+                assertThat(stopped())
+                        .hasSize(3)
+                        .anyMatch(title -> title.matches(".*session was [^T]")));
+        hold.release();
         assertThat(stopped()).isEmpty();
     }
 
