@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
@@ -39,6 +40,9 @@ final class Database implements AutoCloseable {
     /// From this version on it takes up a new `restore_command` without a restart.
     private static final int RELOADS_RESTORE_COMMAND = 14;
 
+    /// If its host has not shut down after this time, the database returns to service.
+    private static final Duration LEAVING_MAX = Duration.ofMinutes(5);
+
     private final ReplicationPlan plan;
     private final ReplicationPlan.Member member;
     private final Optional<LocalServer> local;
@@ -49,6 +53,7 @@ final class Database implements AutoCloseable {
     private final ReentrantLock changing = new ReentrantLock();
     private final AtomicLong failoverOrders = new AtomicLong();
     private volatile boolean repairing;
+    private volatile TimeLimit leaving = new TimeLimit(Duration.ZERO);
     private volatile Report lastReport = Report.unknown(-1);
 
     /// PostgreSQL 12 has been told to receive from nobody, and shows that only after its next start.
@@ -184,7 +189,7 @@ final class Database implements AutoCloseable {
                             promoter.promote(order.other());
                             cutOffInFile = false;
                         });
-                case REJOIN, COPY, REPLACE_PRIMARY, SWITCH_OVER ->
+                case REJOIN, COPY, REPLACE_PRIMARY, SWITCH_OVER, LEAVE ->
                         throw StepFailure.of(
                                 "no pgwatchdog on the host of backend "
                                         + member.backend()
@@ -238,7 +243,18 @@ final class Database implements AutoCloseable {
 
     void demote() throws StepFailure, IOException {
         server().stop();
-        server().start(false);
+        if (!isLeaving()) {
+            server().start(false);
+        }
+    }
+
+    /// While its host is shutting down, it is neither started nor attached. systemd starts no unit during a shutdown.
+    void setLeaving(boolean now) {
+        leaving = new TimeLimit(now ? LEAVING_MAX : Duration.ZERO);
+    }
+
+    boolean isLeaving() {
+        return !leaving.spent();
     }
 
     /// Restarts a standby whose replay cannot go on. The start raises the settings that are too low.

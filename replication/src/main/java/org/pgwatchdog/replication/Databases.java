@@ -2,6 +2,7 @@ package org.pgwatchdog.replication;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -103,6 +104,11 @@ final class Databases implements AutoCloseable {
     void hurry() {
         synchronousKeepers.values().forEach(SynchronousKeeper::hurry);
         keepers.values().forEach(Keeper::hurry);
+    }
+
+    /// The databases of this host.
+    List<Database> local() {
+        return direct.values().stream().filter(one -> one.local().isPresent()).toList();
     }
 
     boolean isHere(int backend) {

@@ -97,6 +97,7 @@ final class Keeper implements AutoCloseable {
 
     /// Takes an operator's order; returns at once.
     synchronized void order(Upkeep.Order order) {
+        database.setLeaving(false);
         ordered.set(order);
         busy = true;
         hurry();
@@ -124,7 +125,7 @@ final class Keeper implements AutoCloseable {
     private void run() {
         while (!closed) {
             try {
-                if (isResponsible()) {
+                if (isResponsible() && !database.isLeaving()) {
                     round();
                 } else {
                     trouble = Trouble.NONE;

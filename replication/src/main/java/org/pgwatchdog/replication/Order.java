@@ -39,7 +39,10 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         /// An operator's, to the leader: promote a standby, the other backend if possible, in place of this one.
         REPLACE_PRIMARY(50),
         /// An operator's, to the leader: make the other backend the primary, and this one its standby.
-        SWITCH_OVER(240);
+        SWITCH_OVER(240),
+        /// To the leader: take this backend out of service, because its host is about to shut down. An operator's order names
+        /// no backend, and stands for all backends of the host on which it is given.
+        LEAVE(240);
 
         private final int seconds;
 
@@ -59,7 +62,7 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
 
         /// Whether the leader carries it out, not the node beside a database.
         public boolean isForLeader() {
-            return this == REPLACE_PRIMARY || this == SWITCH_OVER;
+            return this == REPLACE_PRIMARY || this == SWITCH_OVER || this == LEAVE;
         }
     }
 

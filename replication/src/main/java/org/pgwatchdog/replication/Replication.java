@@ -47,6 +47,7 @@ public final class Replication implements AutoCloseable {
     private final FailoverLimits limits;
     private final Cluster cluster;
     private final Databases databases;
+    private final Leaving leaving;
     private final ReentrantLock replacing = new ReentrantLock();
     private final AtomicBoolean switching = new AtomicBoolean();
     private final Map<Integer, CompletableFuture<Reply>> looks = new ConcurrentHashMap<>();
@@ -79,6 +80,7 @@ public final class Replication implements AutoCloseable {
         this.cluster = cluster;
         this.limits = limits;
         this.databases = new Databases(plan, limits, servers, cluster);
+        this.leaving = new Leaving(cluster, switching::get);
     }
 
     /// Begins to keep the databases, and to watch for a cluster without a primary.
@@ -176,6 +178,9 @@ public final class Replication implements AutoCloseable {
 
     /// Carries out an operator's order, or has the node do so that it is for.
     public Reply carryOut(Order order) {
+        if (order.kind() == Order.Kind.LEAVE && order.backend() < 0) {
+            return leaving.request(databases.local(), this::carryOut);
+        }
         if (!order.kind().isForLeader()) {
             boolean isPrimary =
                     order.kind() == Order.Kind.COPY && cluster.view().primary() == order.backend();
@@ -212,13 +217,15 @@ public final class Replication implements AutoCloseable {
                 int old = order.backend() < 0 ? lost : order.backend();
                 return run(failover(old, order.other(), order.forced(), true), old, FAILOVER);
             }
-            return switchOver(order.other());
+            return order.kind() == Order.Kind.LEAVE
+                    ? leaving.grant(order.backend(), () -> switchOver(-1, false))
+                    : switchOver(order.other(), true);
         } catch (StepFailure e) {
             return Reply.failed(-1, e.trouble());
         }
     }
 
-    private Reply switchOver(int successor) throws StepFailure {
+    private Reply switchOver(int successor, boolean oldReturns) throws StepFailure {
         if (!cluster.leads()) {
             throw StepFailure.of(
                     "a switchover needs a leader that is a pgwatchdog with manage_replication = on");
@@ -227,7 +234,7 @@ public final class Replication implements AutoCloseable {
             throw StepFailure.of("another switchover is under way");
         }
         try {
-            return new Switchover(databases, cluster).run(successor);
+            return new Switchover(databases, cluster).run(successor, oldReturns);
         } finally {
             switching.set(false);
         }

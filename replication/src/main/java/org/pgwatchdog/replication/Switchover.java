@@ -19,7 +19,8 @@ record Switchover(Databases databases, Cluster cluster) {
     private static final Duration RETURN = Duration.ofSeconds(20);
 
     /// @param wanted negative for the standby that has replayed most
-    Reply run(int wanted) throws StepFailure {
+    /// @param oldReturns false if the host of the old primary is shutting down
+    Reply run(int wanted, boolean oldReturns) throws StepFailure {
         ClusterView view = cluster.view();
         SortedMap<Integer, Report> reports = databases.lookAtAll();
         Report primary = reports.get(view.primary());
@@ -36,7 +37,7 @@ record Switchover(Databases databases, Cluster cluster) {
                     "no pgwatchdog runs beside the primary, so it cannot be shut down; stop it there, and a standby is promoted");
         }
         Optional<Trouble> broken = primary.details().warning(Trouble.Code.CONFIGURATION_ERROR);
-        if (broken.isPresent()) {
+        if (broken.isPresent() && oldReturns) {
             throw StepFailure.of(
                     "backend " + old + " cannot be restarted as a standby: " + broken.get());
         }
@@ -50,6 +51,9 @@ record Switchover(Databases databases, Cluster cluster) {
         if (!databases.look(successor).is(Report.State.PRIMARY)) {
             throw StepFailure.of(
                     "backend " + successor + " has not become the primary; see pgwatchdog events");
+        }
+        if (!oldReturns) {
+            return Reply.done(successor, "backend " + successor + " is the primary now");
         }
         boolean back =
                 Pace.until(

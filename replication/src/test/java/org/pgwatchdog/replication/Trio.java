@@ -233,6 +233,10 @@ final class Trio implements AutoCloseable {
         return nodes.get(0);
     }
 
+    Replication node(int id) {
+        return nodes.get(id);
+    }
+
     /// What the cluster does around the step that promotes.
     Reply failOver(int successor) {
         int old = primary;

@@ -51,6 +51,10 @@ public final class WithoutDaemon implements Cluster, AutoCloseable {
             return Reply.failed(
                     -1, "a switchover needs the running pgwatchdog, with manage_replication = on");
         }
+        if (order.kind() == Order.Kind.LEAVE) {
+            return Reply.failed(
+                    -1, "this command needs the running pgwatchdog, with manage_replication = on");
+        }
         if (order.kind() == Order.Kind.REJOIN || order.kind() == Order.Kind.COPY) {
             List<Report> primaries =
                     backends.stream()

@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             DatabaseCommand.Switchover.class,
+            DatabaseCommand.Leave.class,
             DatabaseCommand.Promote.class,
             DatabaseCommand.Follow.class,
             DatabaseCommand.Copy.class
@@ -51,6 +52,23 @@ final class DatabaseCommand extends CommandGroup {
         @Override
         Order order() {
             return Order.of(Order.Kind.SWITCH_OVER, -1, successor);
+        }
+    }
+
+    /// `pgwatchdog database leave`.
+    @Command(
+            name = "leave",
+            description = {
+                "Takes the PostgreSQL of this host out of service before the host shuts down.",
+                "A primary is replaced by a switchover. A standby is detached. The server returns"
+                        + " to service when pgwatchdog starts again, after pgwatchdog database follow, or after five"
+                        + " minutes. pgwatchdog-shutdown.service runs this command during a shutdown."
+            },
+            footer = "  pgwatchdog database leave")
+    static final class Leave extends DatabaseStep {
+        @Override
+        Order order() {
+            return Order.of(Order.Kind.LEAVE, -1);
         }
     }
 

@@ -77,6 +77,7 @@ abstract class DatabaseStep extends DaemonCommand {
             LocalDaemon local = new LocalDaemon(daemon.socket());
             // Beside a daemon that this user may not ask, two would act on the same database.
             if (order().kind() == Order.Kind.SWITCH_OVER
+                    || order().kind() == Order.Kind.LEAVE
                     || !daemon.hasFiles()
                     || local.stateAfter(e) != LocalDaemon.State.ABSENT) {
                 throw e;

@@ -43,7 +43,8 @@ final class ReplicationLines {
         return conf.text("bridge_mode").orElse(isNew() ? "managed" : "relay");
     }
 
-    private boolean isNew() {
+    /// Whether this run of `setup` creates the cluster.
+    boolean isNew() {
         return request.replication().primary().isPresent()
                 && conf.text("backend_hostname1").isEmpty();
     }

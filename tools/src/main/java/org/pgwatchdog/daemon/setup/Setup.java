@@ -33,6 +33,7 @@ public final class Setup {
     private final List<String> notes = new ArrayList<>();
     private final List<FileChange> files = new ArrayList<>();
     private final Optional<Account> reader;
+    private Optional<ShutdownUnit> shutdownUnit = Optional.empty();
     private boolean poolIsReady;
 
     /// @param reader the user as whom the plan is made; empty if the process has not switched
@@ -135,6 +136,9 @@ public final class Setup {
         report.add("");
         poolFiles(result.settings(), login, replication.forPool());
         clientFiles(replication.clients(), nodes.get(node.id()), result.settings());
+        if (replication.isNew() && host.startsServices()) {
+            shutdownUnit = ShutdownUnit.ifDisabled(request);
+        }
         return finish(
                 result,
                 "the configuration of node " + node.id() + " of " + nodes.size() + " is usable");
@@ -144,6 +148,7 @@ public final class Setup {
             throws SetupRefusal, IOException {
         PostgresChanges postgres =
                 new PostgresChanges(result.settings(), request, conf.poolFile(), roles);
+        shutdownUnit.ifPresent(unit -> report.add(unit.report()));
         report.addAll(postgres.report());
         postgres.files().forEach(change -> files.add(namedByConfiguration(change)));
         if (!result.settings().replication().managed()
@@ -165,6 +170,7 @@ public final class Setup {
         }
         List<SetupPlan.Action> actions = new ArrayList<>(postgres.actions());
         actions.replaceAll(action -> action.by(reader));
+        shutdownUnit.ifPresent(actions::add);
         actions.add(key::announcement);
         return new SetupPlan(report, due, actions, next(postgres, result.settings()));
     }

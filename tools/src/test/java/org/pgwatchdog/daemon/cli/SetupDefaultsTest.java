@@ -25,6 +25,8 @@ class SetupDefaultsTest {
     private static final String THREE = "--nodes=127.0.0.1,192.0.2.8,192.0.2.9";
     private static final String TWO = "--nodes=127.0.0.1,192.0.2.8";
     private static final String PRIMARY = "--primary=127.0.0.1";
+    private static final String SHUTDOWN_UNIT = "lib/systemd/system/pgwatchdog-shutdown.service";
+    private static final String WANTS = "etc/systemd/system/pgwatchdog.service.wants";
 
     @TempDir Path root;
 
@@ -37,6 +39,7 @@ class SetupDefaultsTest {
         pool = write("etc/pgpool2/pgpool.conf", MODE);
         rules = write("etc/pgpool2/pool_hba.conf", PACKAGED_RULES);
         own = root.resolve("etc/pgwatchdog/pgwatchdog.conf");
+        write(SHUTDOWN_UNIT, "");
         write("proc/41/cmdline", "/usr/sbin/pgpool\0-n\0-f\0" + pool + "\0");
         write("proc/41/cgroup", "0::/system.slice/pgpool2.service\n");
         write("var/lib/pgsql/data/postmaster.pid", "77\n/var/lib/pgsql/data\n1\n5432\n/tmp\n*\n");
@@ -68,7 +71,10 @@ class SetupDefaultsTest {
             certificate.checkValidity();
             assertThat(certificate.getSubjectAlternativeNames()).contains(List.of(7, "127.0.0.1"));
         }
-        assertThat(setup(0, THREE, PRIMARY)).doesNotContain("written:");
+        Path link = root.resolve(WANTS).resolve("pgwatchdog-shutdown.service");
+        assertThat(Files.readSymbolicLink(link)).isEqualTo(Path.of("/" + SHUTDOWN_UNIT));
+        Files.delete(link);
+        assertThat(setup(0, THREE, PRIMARY)).doesNotContain("written:", "enabled:");
         assertThat(setup(2, THREE, PRIMARY, "--asynchronous"))
                 .contains("replication_synchronous = off");
         assertThat(setup(2, THREE, PRIMARY, "--load-balance")).contains("load_balance_mode = on");
@@ -119,6 +125,7 @@ class SetupDefaultsTest {
         assertThat(own).content().doesNotContain("replication_synchronous");
         assertThat(pool).content().doesNotContain("ssl", "load_balance_mode", "connection_cache");
         assertThat(rules).hasContent(PACKAGED_RULES);
+        assertThat(root.resolve(WANTS)).doesNotExist();
     }
 
     /// @return what it has printed
