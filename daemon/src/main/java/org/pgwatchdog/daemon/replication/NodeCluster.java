@@ -48,7 +48,10 @@ final class NodeCluster implements Cluster {
     private static final Duration HEARD = Duration.ofSeconds(1);
 
     /// How long clients wait for a switchover. If it takes longer they are refused, so that they can tell.
-    private static final Duration SWITCHOVER_HOLD = Duration.ofSeconds(5);
+    private static final Duration SWITCHOVER_HOLD = Duration.ofSeconds(30);
+
+    /// How long they wait for the local pgpool once the new primary is there.
+    private static final Duration POOL_HOLD = Duration.ofSeconds(5);
 
     private final WatchdogSettings settings;
     private final ManagedReplication.Node node;
@@ -248,7 +251,7 @@ final class NodeCluster implements Cluster {
     public Optional<String> switchOver(int successor) {
         clients.holdAfterLogins(SWITCHOVER_HOLD);
         Optional<String> refusal = refusal(bridge.switchOver(successor));
-        refusal.ifPresent(_ -> clients.release());
+        clients.releaseWithin(refusal.isPresent() ? Duration.ZERO : POOL_HOLD);
         return refusal;
     }
 

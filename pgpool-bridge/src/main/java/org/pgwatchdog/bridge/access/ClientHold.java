@@ -95,10 +95,16 @@ public final class ClientHold implements AutoCloseable {
         }
         held = children();
         held.stream().filter(suspended).forEach(child -> child.signal(PoolProcess.SIGSTOP));
-        long hold = ++holds;
+        holds++;
+        releaseWithin(limit);
+        return true;
+    }
+
+    /// Ends the current hold after this time at the latest.
+    public synchronized void releaseWithin(Duration limit) {
+        long hold = holds;
         CompletableFuture.delayedExecutor(limit.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> release(hold));
-        return true;
     }
 
     /// A process may have accepted a connection just before it was suspended.

@@ -75,6 +75,16 @@ final class ClientHoldTest {
     }
 
     @Test
+    void aHoldCanBeShortened() {
+        hold.hold(LONG);
+        awaitHeld();
+
+        hold.releaseWithin(Duration.ZERO);
+
+        await().until(() -> stopped().isEmpty());
+    }
+
+    @Test
     void theNextChangeOfThePoolEndsIt() {
         hold.hold(LONG);
         awaitHeld();
