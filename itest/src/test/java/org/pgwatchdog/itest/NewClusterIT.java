@@ -339,8 +339,31 @@ class NewClusterIT {
         awaitRows();
     }
 
+    /// systemd stops all services as it does for a reboot, but then keeps running, so that the host keeps its files.
     @Test
     @Order(10)
+    void shutdownOfThePrimarysHostBeginsWithASwitchover() {
+        int old = primary();
+        sh(old, "systemctl restart pgwatchdog-shutdown");
+        awaitCluster(old);
+        machines.get(old)
+                .write(
+                        "/run/systemd/system/stop-all.target",
+                        "[Unit]\nDefaultDependencies=no\nRequires=shutdown.target\nAfter=shutdown.target\n");
+
+        sh(old, "systemctl start stop-all.target");
+
+        assertThat(machines.get(old).journal("pgwatchdog"))
+                .containsPattern("backend " + old + " is leaving: backend . is the primary now");
+        sh(old, "systemctl start postgresql pgpool2 pgwatchdog " + UNIT);
+        awaitStatus(status -> status.matches("(?s).*\n[^" + old + "] +pg.:5432 +up +primary .*"));
+        write();
+        awaitCluster(primary());
+        awaitRows();
+    }
+
+    @Test
+    @Order(11)
     void busyPrimaryThatCrashesWithUnsentWalIsRewound() {
         int old = primary();
         production.makeBusy(old);
@@ -368,7 +391,7 @@ class NewClusterIT {
 
     /// As the `failover_command` of a native watchdog, and a script after it.
     @Test
-    @Order(11)
+    @Order(12)
     void commandsDoTheSameWithoutDaemons() {
         ALL.forEach(id ->
                 sh(
