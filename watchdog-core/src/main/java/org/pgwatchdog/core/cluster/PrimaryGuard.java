@@ -35,7 +35,7 @@ public final class PrimaryGuard {
     /// When this node got the last beacons, by their ids.
     private final TreeMap<Integer, MonotonicTime> beacons = new TreeMap<>();
 
-    /// When the driver was last told to have a database be the primary again.
+    /// When the driver was last told to have a database be the primary again; zero if never.
     private MonotonicTime resumedAt = MonotonicTime.ZERO;
 
     private List<Integer> allowed = List.of();
@@ -196,7 +196,9 @@ public final class PrimaryGuard {
     }
 
     private void resume(List<Integer> backends) {
-        boolean due = cluster.now().hasReached(resumedAt.plus(RESUME_PATIENCE));
+        boolean due =
+                resumedAt.equals(MonotonicTime.ZERO)
+                        || cluster.now().hasReached(resumedAt.plus(RESUME_PATIENCE));
         for (int backend : backends) {
             if (due && isHeld(backend)) {
                 resumedAt = cluster.now();

@@ -93,6 +93,20 @@ final class PrimaryGuardTest {
         assertThat(hear(71, Optional.of(order))).contains(new Effect.EndPrimary(1, false));
     }
 
+    @Test
+    void theFirstOrderToResumeIsCarriedOutAtOnceAndLaterOnesAfterAPause() {
+        node.happen(new Event.DatabasesGuarded(List.of(1), List.of(), PRIMARY));
+        var order =
+                Optional.of(
+                        new PrimaryPermit(
+                                0, Duration.ZERO, List.of(1), List.of(), false, List.of(1)));
+        assertThat(node.now().since(MonotonicTime.ZERO))
+                .as("age of the process")
+                .isLessThan(Duration.ofSeconds(10));
+        assertThat(hear(70, order)).contains(new Effect.ResumePrimary(1));
+        assertThat(has(hear(71, order), Effect.ResumePrimary.class)).isFalse();
+    }
+
     /// Its own database was the primary before that one, and died on the same timeline.
     @Test
     void aLeaderEndsNoPrimaryWhoseHostIsStillJoiningIt() {
