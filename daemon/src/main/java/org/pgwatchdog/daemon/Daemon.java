@@ -172,7 +172,8 @@ public final class Daemon {
                         clock,
                         this::offer,
                         bridge::serverDied,
-                        this::isMistakenPromotion);
+                        this::isMistakenPromotion,
+                        this::mayResume);
         bridge.onPrimarySilent(databases::primarySilent);
         this.stack = stackFor(options, controlHandler);
         this.watches =
@@ -262,6 +263,10 @@ public final class Daemon {
         return bridge.replication()
                 .filter(managed -> !managed.wasToldToPromote(backend))
                 .isPresent();
+    }
+
+    private boolean mayResume(int backend) {
+        return bridge.replication().map(managed -> managed.mayResume(backend)).orElse(true);
     }
 
     private NodeReports reportsOf(RunOptions options) {

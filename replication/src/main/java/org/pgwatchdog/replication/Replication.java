@@ -100,6 +100,12 @@ public final class Replication implements AutoCloseable {
         return databases.wasToldToPromote(backend);
     }
 
+    /// Whether `primary_fencing` may make this server the primary again. Fencing does not know of a later primary that has been
+    /// restarted as a standby, but the cluster record does.
+    public boolean mayResume(int backend) {
+        return databases.records().read().permitsResuming(backend);
+    }
+
     /// The cluster has decided something about the backends.
     public void changed() {
         databases.hurry();

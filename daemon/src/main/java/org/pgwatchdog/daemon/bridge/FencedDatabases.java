@@ -54,6 +54,7 @@ public final class FencedDatabases
     private final Supplier<MonotonicTime> clock;
     private final Consumer<Event> core;
     private final IntConsumer died;
+    private final IntPredicate mayResume;
     private final CountDownLatch looked = new CountDownLatch(1);
     private final SortedMap<Integer, Integer> ended = new TreeMap<>();
 
@@ -81,17 +82,20 @@ public final class FencedDatabases
     /// @param core takes the events
     /// @param died told the number of a primary that has ended without having been stopped
     /// @param isMistake whether a promotion of this backend without a permit must be a mistake
+    /// @param mayResume whether this backend may become the primary again; may block
     public FencedDatabases(
             List<PrimaryFence.Server> servers,
             Supplier<MonotonicTime> clock,
             Consumer<Event> core,
             IntConsumer died,
-            IntPredicate isMistake) {
+            IntPredicate isMistake,
+            IntPredicate mayResume) {
         this.unpermitted = new UnpermittedPrimaries(isMistake);
         this.servers = List.copyOf(servers);
         this.clock = clock;
         this.core = core;
         this.died = died;
+        this.mayResume = mayResume;
     }
 
     /// Begins to fence. Call it before the core starts, and [#report] right after.
@@ -364,10 +368,7 @@ public final class FencedDatabases
                     "resume-primary",
                     () -> {
                         Optional<String> failure =
-                                forgetIfOutdated(backend)
-                                        ? Optional.of(
-                                                "it has followed a later primary since it was one")
-                                        : now.resumeAsPrimary(backend);
+                                objectionToResuming(backend).or(() -> now.resumeAsPrimary(backend));
                         failure.ifPresent(why ->
                                 LOG.error(
                                         "backend {} could not become the primary again: {}",
@@ -375,6 +376,15 @@ public final class FencedDatabases
                                         why));
                     });
         }
+    }
+
+    private Optional<String> objectionToResuming(int backend) {
+        if (forgetIfOutdated(backend)) {
+            return Optional.of("it has followed a later primary since it was one");
+        }
+        return mayResume.test(backend)
+                ? Optional.empty()
+                : Optional.of("the cluster record names another primary, or cannot be read");
     }
 
     /// A server that this node once ended may be an ordinary standby by now. Promoting it would skip the comparison with the others.

@@ -100,6 +100,11 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
         return replication.wasToldToPromote(backend);
     }
 
+    /// Whether the cluster record permits making this server the primary again. Blocks.
+    public boolean mayResume(int backend) {
+        return replication.mayResume(backend);
+    }
+
     @Override
     public HookAccess.Ending prepare(BackendChange change) {
         Reply reply =

@@ -54,6 +54,11 @@ public record ClusterRecord(
         return version < 0;
     }
 
+    /// Whether this former primary may become the primary again without being compared with the other servers.
+    public boolean permitsResuming(int backend) {
+        return isInUse() ? primary == backend : !isUnknown();
+    }
+
     /// Whether the record remains true while these standbys confirm commits. An empty set stands for commits that need no
     /// confirmation.
     boolean allows(Set<Integer> confirming) {
