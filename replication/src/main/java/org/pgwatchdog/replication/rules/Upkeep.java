@@ -315,7 +315,7 @@ public final class Upkeep {
             case CRASHED_PRIMARY ->
                     primary == backend || primary < 0
                             ? after(RESTART_OF_PRIMARY, Step.START_HELD_BACK)
-                            : after(RESTART, Step.START);
+                            : after(RESTART, startOfFormerPrimary(own, source));
             case CRASHED_STANDBY ->
                     after(primary == backend ? RESTART_OF_REPLACED : RESTART, Step.START);
             case EMPTY ->
@@ -334,6 +334,13 @@ public final class Upkeep {
                                     "pg_rewind has not finished, so its files are unusable"));
             case PROMOTING, REPAIRING, AWAITS_COPY, UNKNOWN -> Step.REST;
         };
+    }
+
+    /// After all daemons have restarted, the cluster's primary can be an earlier one. Fencing stops it only as long as the later
+    /// primary is reported as held back.
+    private static Step startOfFormerPrimary(Report own, Optional<Report> source) {
+        boolean isReplaced = source.filter(it -> it.timeline() >= own.timeline()).isPresent();
+        return isReplaced ? Step.START : Step.START_HELD_BACK;
     }
 
     /// Whether a server that does not answer is to be compared with the primary by its files. A former primary always is. A

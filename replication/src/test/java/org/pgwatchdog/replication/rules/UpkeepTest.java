@@ -52,6 +52,13 @@ final class UpkeepTest {
     }
 
     @Test
+    void aCrashedPrimaryIsHeldBackUnlessALaterOneAnswers() {
+        source = silent(0);
+        Report crashed = down(1, State.CRASHED_PRIMARY, 3, 90);
+        assertThat(during(2, crashed)).containsExactly(Step.START_HELD_BACK);
+    }
+
+    @Test
     void aPrimaryThatIsBeingReplacedStaysDownWhilePoolsWriteToIt() {
         view = view(1, 0, 1);
         assertThat(during(3, down(1, State.CRASHED_STANDBY, 1, 90))).isEmpty();
