@@ -287,7 +287,7 @@ public final class Replication implements AutoCloseable {
                 (_, last) -> last != null && !last.isDone() ? last : databases.postLook(backend));
     }
 
-    /// A primary that does not answer is left to the cluster's vote.
+    /// A primary that does not answer is left to the cluster's vote, unless there is no other attached backend for that vote.
     private boolean isVacant() {
         ClusterView view = cluster.view();
         if (!cluster.leads() || !view.inTouch()) {
@@ -304,7 +304,11 @@ public final class Replication implements AutoCloseable {
             lost = -1;
             vacancy = "";
         }
-        return primary == Report.State.STANDBY && !view.paused();
+        boolean isLostAlone =
+                primary == Report.State.UNKNOWN
+                        && view.attached().size() == 1
+                        && databases.records().local().isInUse();
+        return (primary == Report.State.STANDBY || isLostAlone) && !view.paused();
     }
 
     private boolean hasSettled() {

@@ -250,6 +250,10 @@ public final class Succession {
     /// First all are cut off, then one is chosen.
     private Step amongStandbys(
             Duration elapsed, ClusterView view, List<Report> all, List<Report> strays) {
+        Optional<Report> needed = standbyToAttach(view, all);
+        if (needed.isPresent()) {
+            return new Step.Attach(needed.get().backend());
+        }
         // The record names the last primary. It counts as lost once the cluster has detached it.
         Optional<Report> silent =
                 silentCandidates(all)
@@ -289,6 +293,24 @@ public final class Succession {
                         all,
                         strays,
                         Stream.concat(settled.stream(), starting.stream()).toList());
+    }
+
+    /// The cluster does not detach its only attached backend, because it has none to compare it with. If that backend is silent,
+    /// a standby that the record names has to be attached before a failover can begin.
+    private Optional<Report> standbyToAttach(ClusterView view, List<Report> all) {
+        boolean isStuck =
+                !wish.forced()
+                        && all.stream()
+                                .filter(one -> one.is(State.UNKNOWN))
+                                .map(Report::backend)
+                                .filter(id -> id != wish.lost())
+                                .anyMatch(id -> view.attached().equals(Set.of(id)));
+        return all.stream()
+                .filter(one -> isStuck && one.is(State.STANDBY))
+                .filter(one ->
+                        one.backend() == record.primary()
+                                || record.standbys().contains(one.backend()))
+                .max(Comparator.comparingLong(Report::timeline).thenComparing(BY_LSN));
     }
 
     /// A standby that ignores reloads keeps trying to connect to the old primary. That is harmless if it cannot confirm a commit

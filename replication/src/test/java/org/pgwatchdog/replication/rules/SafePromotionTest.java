@@ -15,6 +15,7 @@ import static org.pgwatchdog.replication.rules.Reports.waiting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -53,6 +54,21 @@ final class SafePromotionTest {
         assertThat(next(silent(0), waiting(1, 1, 500, 0), stray))
                 .isEqualTo(new Step.CutOff(List.of(1)));
         assertThat(next(silent(0), cutOff(1, 1, 500), stray)).isEqualTo(new Step.Promote(1));
+    }
+
+    @Test
+    void aSynchronousStandbyIsAttachedIfTheOnlyAttachedBackendIsSilent() {
+        view = view(-1, 0);
+        succession =
+                new Succession(
+                        NAMES, new Succession.Wish(-1, -1, false, Reports.NO_REPORT), LIMITS);
+        Report[] reports = {silent(0), waiting(1, 1, 400, 0), waiting(2, 1, 500, 0)};
+        succession.recordIs(new ClusterRecord(3, 0, 1, Set.of(), Set.of()));
+        assertThat(reason(next(reports))).contains("may have been the last primary");
+        succession.recordIs(new ClusterRecord(4, 0, 1, Set.of(1, 2), Set.of()));
+        assertThat(next(reports)).isEqualTo(new Step.Attach(2));
+        view = view(-1, 0, 2);
+        assertThat(reason(next(reports))).contains("may have been the last primary");
     }
 
     @Test
