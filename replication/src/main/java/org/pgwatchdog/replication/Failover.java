@@ -84,9 +84,11 @@ final class Failover {
                 return done(primary);
             }
             boolean hopeless = step instanceof Succession.Step.Attach && !mayAttach;
-            if (hopeless
-                    || Pace.since(start).compareTo(limit) > 0
-                    || Thread.currentThread().isInterrupted()) {
+            // Succession counts a CutOff as tried as soon as it has named it.
+            boolean late =
+                    Pace.since(start).compareTo(limit) > 0
+                            && !(step instanceof Succession.Step.CutOff);
+            if (hopeless || late || Thread.currentThread().isInterrupted()) {
                 return Reply.failed(-1, "no standby is promoted: " + whyNotDone(step));
             }
             take(step);
