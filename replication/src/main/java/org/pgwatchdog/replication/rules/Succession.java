@@ -167,7 +167,10 @@ public final class Succession {
         timelines.note(copies);
         List<Report> strays =
                 copies.stream()
-                        .filter(one -> one.backend() != promoted && !isForced(one))
+                        .filter(one ->
+                                one.backend() != promoted
+                                        && !isForced(one)
+                                        && !isRecordedSuccessor(one))
                         .filter(one -> timelines.isStray(one, copies, view, wish))
                         .toList();
         List<Report> all = copies.stream().filter(one -> !strays.contains(one)).toList();
@@ -178,6 +181,11 @@ public final class Succession {
         }
         return amongPrimaries(elapsed, view, all, strays)
                 .orElseGet(() -> amongStandbys(elapsed, view, all, strays));
+    }
+
+    /// Whether an earlier attempt to replace the same primary has chosen this server.
+    private boolean isRecordedSuccessor(Report one) {
+        return one.backend() == record.primary() && record.replaced().contains(wish.lost());
     }
 
     private boolean isForced(Report one) {
