@@ -126,6 +126,7 @@ final class SynchronousKeeper implements AutoCloseable {
             current = new SynchronousSet(backend, mode, names, Pace.since(started), own.get());
             rules = current;
         }
+        current.noteCopy(records.local());
         return take(current, current.next(Pace.since(started), view, own.get()), failoverOrders);
     }
 

@@ -103,6 +103,14 @@ public final class SynchronousSet {
         record = current;
     }
 
+    /// Takes note of this node's copy. A later version shows that another node has written the record, for example a leader
+    /// that began a failover while this primary was suspended.
+    public void noteCopy(ClusterRecord copy) {
+        if (copy.version() > record.version()) {
+            record = ClusterRecord.UNKNOWN;
+        }
+    }
+
     /// [Step.Configure] has failed, so the file may have either value.
     public void configureFailed() {
         written = false;
