@@ -71,7 +71,7 @@ public final class Upkeep {
     private int primary = -1;
     private Report last;
 
-    /// Whether a step has ended since the last look.
+    /// Whether a step that may have stopped the server has ended since the last look.
     private boolean acted;
 
     /// The timeline on which it was seen to be a primary; zero if none, or if it has followed one since.
@@ -624,7 +624,7 @@ public final class Upkeep {
     /// @param result why it failed; [Trouble#NONE] if it did not
     public void ended(Duration time, Step step, Trouble result) {
         now = time;
-        acted = true;
+        acted = step != Step.FOLLOW && step != Step.ATTACH && step != Step.DETACH;
         if (!result.isNone()) {
             failure = result;
             trouble = result;
