@@ -24,6 +24,8 @@ final class Checker {
     static final String KNOWN_PROBLEM = "a server with a known problem is promoted";
     static final String UNCOMPARED_REPLAY = "a former primary replays WAL of another history";
     static final String UNTRUE_RECORD = "the cluster record is not true";
+    static final String LOST_CHANGE = "a change of the cluster record is lost";
+    static final String TWO_WRITERS = "two servers accept writes";
     static final String NOT_WELL = "not well after the faults";
     static final String SLOT_GROWS = "a slot grows without limit";
 
@@ -52,11 +54,20 @@ final class Checker {
     /// Those of them that have to stay so.
     private final SortedSet<Integer> leftOut = new TreeSet<>();
 
+    /// In a joint simulation, the backends whose detachment an operator has ordered at some time.
+    private final SortedSet<Integer> everDetached = new TreeSet<>();
+
+    /// Since when the record says that an operator has detached a backend.
+    private final Map<Integer, Long> recordedAt = new TreeMap<>();
+
     private final long[] unwellAt;
     private final long[] slotsFitAt;
 
     /// The latest primary of the cluster.
     private Branch current;
+
+    private long acknowledgedAt;
+    private ClusterRecord lastRecord = ClusterRecord.NONE;
 
     Checker(World world, Branch first) {
         this.world = world;
@@ -127,6 +138,11 @@ final class Checker {
         Branch branch = primary.branch;
         if (record > Math.max(branch.fork, branch.acknowledged)) {
             branch.acknowledged = record;
+            acknowledgedAt = world.now();
+            if (world.plan.joint() && !branch.equals(current)) {
+                // Its clients do not wait until the cluster has announced it.
+                madePrimary(primary);
+            }
             if (!current.at(record).equals(branch)) {
                 throw new Complaint(
                         LOST_COMMIT,
@@ -135,6 +151,23 @@ final class Checker {
                                 + " was replaced, and acknowledges commit "
                                 + record);
             }
+        }
+    }
+
+    /// When the last commit was acknowledged.
+    long acknowledgedAt() {
+        return acknowledgedAt;
+    }
+
+    /// A server that no permit limits is exempt, but it must not acknowledge a commit that another primary lacks.
+    void requireOneWriter() {
+        List<Integer> writers =
+                world.databases.stream()
+                        .filter(one -> one.fenced && one.isPrimary() && !one.isSuspended())
+                        .map(one -> one.id)
+                        .toList();
+        if (writers.size() > 1) {
+            throw new Complaint(TWO_WRITERS, "backends " + writers);
         }
     }
 
@@ -185,7 +218,8 @@ final class Checker {
         cutOff.clear();
     }
 
-    void detached(int backend) {
+    /// The cluster has detached this backend or made it the primary, so its promotion fills no vacancy any more.
+    void decidedOn(int backend) {
         successors.remove(backend);
     }
 
@@ -202,6 +236,10 @@ final class Checker {
         failedCopies.add(backend);
     }
 
+    boolean hasCopyFailed() {
+        return !failedCopies.isEmpty();
+    }
+
     void stoppedByOperator(int backend) {
         stopped.add(backend);
     }
@@ -213,12 +251,22 @@ final class Checker {
     }
 
     void detachedByOperator(int backend) {
-        detachedAt.put(backend, world.now());
+        if (world.plan.joint()) {
+            everDetached.add(backend);
+        } else {
+            detachedAt.put(backend, world.now());
+        }
     }
 
     /// Only the daemon's memory tells an operator's detachment from the cluster's.
     void daemonEnded(int backend) {
         leftOut.remove(backend);
+    }
+
+    void keeperAsksToAttach(int backend) {
+        if (world.now() - recordedAt.getOrDefault(backend, world.now()) > LOOK) {
+            throw new Complaint(OPERATOR_OVERRULED, "backend " + backend + " is to be attached");
+        }
     }
 
     void attachedByKeeper(int backend) {
@@ -236,7 +284,13 @@ final class Checker {
 
     void tick() {
         long now = world.now();
-        storedRecord().ifPresent(this::requireTrue);
+        storedRecord()
+                .ifPresent(record -> {
+                    requireTrue(record);
+                    requireSuccessor(record);
+                    recordedAt.keySet().retainAll(record.detached());
+                    record.detached().forEach(id -> recordedAt.putIfAbsent(id, now));
+                });
         for (SimPostgres database : world.databases) {
             int id = database.id;
             boolean inTouch = database.host.view().inTouch();
@@ -264,7 +318,7 @@ final class Checker {
     }
 
     /// The record that a majority has with the same ballot.
-    private Optional<ClusterRecord> storedRecord() {
+    Optional<ClusterRecord> storedRecord() {
         List<RecordCopy> copies = world.hosts.stream().map(host -> host.copy).toList();
         return copies.stream()
                 .filter(copy -> copy.record().isInUse())
@@ -276,6 +330,14 @@ final class Checker {
                                 copies.size()))
                 .map(RecordCopy::record)
                 .findFirst();
+    }
+
+    /// Each version that takes effect must have been derived from the one before.
+    private void requireSuccessor(ClusterRecord record) {
+        if (!record.equals(lastRecord) && record.version() <= lastRecord.version()) {
+            throw new Complaint(LOST_CHANGE, record + " follows " + lastRecord);
+        }
+        lastRecord = record;
     }
 
     private void requireTrue(ClusterRecord record) {
@@ -297,7 +359,7 @@ final class Checker {
     }
 
     /// Commits must not wait for good, and a standby that streams must protect them.
-    private void requireProtection(int primary) {
+    private Optional<String> lackOfProtection(int primary) {
         SimPostgres database = world.databases.get(primary);
         boolean streams = world.databases.stream().anyMatch(one -> one.streamsFrom(primary));
         boolean isProtected =
@@ -306,14 +368,15 @@ final class Checker {
                                 record.primary() == primary && !record.standbys().isEmpty())
                         .isPresent();
         if (streams && !isProtected) {
-            throw new Complaint(NOT_WELL, "no synchronous standby is recorded: " + storedRecord());
+            return Optional.of("no synchronous standby is recorded: " + storedRecord());
         }
         if (!streams
                 && world.plan.synchronous() == SynchronousMode.ON
                 && !database.synchronous.running.isEmpty()
                 && storedRecord().filter(record -> record.primary() == primary).isPresent()) {
-            throw new Complaint(NOT_WELL, "commits wait for " + database.synchronous.running);
+            return Optional.of("commits wait for " + database.synchronous.running);
         }
+        return Optional.empty();
     }
 
     /// The faults are long over.
@@ -330,26 +393,44 @@ final class Checker {
             }
             return;
         }
-        if (world.plan.isManaged()) {
-            requireProtection(primary);
+        Optional<String> problem = problemWith(world.databases.get(primary));
+        if (problem.isPresent()) {
+            throw new Complaint(NOT_WELL, problem.get());
         }
+    }
+
+    /// What is wrong with the replication from this primary to the hosts that have power.
+    Optional<String> problemWith(SimPostgres primary) {
         for (SimPostgres database : world.databases) {
             boolean serves =
-                    database.streamsFrom(primary)
-                            && (world.cluster.isAttached(database.id)
-                                    || detachedAt.containsKey(database.id));
-            Trouble trouble = database.host.daemon.orElseThrow().report(database.id).trouble();
-            if (database.id != primary
+                    database.streamsFrom(primary.id)
+                            && (world.cluster.isAttached(database.id) || isLeftOut(database.id));
+            Trouble trouble =
+                    database.host
+                            .daemon
+                            .map(daemon -> daemon.report(database.id).trouble())
+                            .orElse(Trouble.NONE);
+            if (database.id != primary.id
+                    && database.host.powered
                     && !serves
-                    && !isTrue(trouble, database, world.databases.get(primary))) {
-                throw new Complaint(
-                        NOT_WELL,
+                    && !isTrue(trouble, database, primary)) {
+                return Optional.of(
                         "backend "
                                 + database.id
                                 + " does not serve; its trouble: "
                                 + trouble.code());
             }
         }
+        return world.plan.isManaged() ? lackOfProtection(primary.id) : Optional.empty();
+    }
+
+    private boolean isLeftOut(int backend) {
+        return world.plan.joint()
+                ? everDetached.contains(backend)
+                        && storedRecord()
+                                .filter(record -> record.detached().contains(backend))
+                                .isPresent()
+                : detachedAt.containsKey(backend);
     }
 
     /// Whether two servers are on unrelated timelines, of which no client has used either.
@@ -375,7 +456,7 @@ final class Checker {
             case LOG_MISSING -> database.end < primary.oldest && !world.plan.autoCopy();
             case REWIND_REFUSED -> diverged && database.refusesRewind && !world.plan.autoCopy();
             case REWIND_FAILED -> database.damaged && !world.plan.autoCopy();
-            case COPY_FAILED -> failedCopies.contains(database.id);
+            case COPY_FAILED -> failedCopies.contains(database.id) && !world.plan.joint();
             case SECOND_PRIMARY, AHEAD_OF_PRIMARY ->
                     diverged
                             && (isTwin(database) || database.branch.number > primary.branch.number);

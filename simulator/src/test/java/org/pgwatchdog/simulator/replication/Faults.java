@@ -1,16 +1,39 @@
 package org.pgwatchdog.simulator.replication;
 
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 
 /// Breaks things by chance, most of all in the midst of a failover. Each fault ends by itself; what an operator does stays.
 final class Faults {
     /// No fault lasts more milliseconds.
     static final int LONGEST = 60_000;
 
-    private static final List<Kind> KINDS = List.of(Kind.values());
+    private static final List<Kind> KINDS = List.copyOf(EnumSet.range(Kind.CRASH, Kind.BLACKOUT));
 
     /// Without the cluster record, a blackout can need an operator.
     private static final List<Kind> KINDS_WITHOUT_RECORD = KINDS.subList(0, KINDS.size() - 1);
+
+    /// The faults of the joint simulation. Those that occur twice are twice as likely.
+    private static final List<Kind> JOINT =
+            List.of(
+                    Kind.CRASH,
+                    Kind.CRASH,
+                    Kind.POWER_LOSS,
+                    Kind.POWER_LOSS,
+                    Kind.BLACKOUT,
+                    Kind.BLACKOUT,
+                    Kind.CUT,
+                    Kind.ISOLATION,
+                    Kind.SEPARATION,
+                    Kind.SEPARATION,
+                    Kind.FREEZE,
+                    Kind.DAEMON_KILLED,
+                    Kind.DAEMON_KILLED,
+                    Kind.SLOW_LINK,
+                    Kind.FALSE_ALARM,
+                    Kind.NEW_LEADER,
+                    Kind.OPERATOR_DETACHES);
 
     private static final List<Kind> ABRUPT =
             List.of(
@@ -24,6 +47,10 @@ final class Faults {
     private final World world;
     private boolean active;
     private boolean strayed;
+    private long endsAt;
+
+    /// For each host, how often it has lost power. Only the latest failure decides when it is back.
+    private final int[] outages;
 
     private enum Kind {
         CRASH,
@@ -48,11 +75,14 @@ final class Faults {
         CRASH_WITH_SUBTRANSACTIONS,
         WAL_DISK_HANGS,
         /// All hosts lose power, and the cluster forgets which backend was the primary.
-        BLACKOUT
+        BLACKOUT,
+        /// Nothing passes between two hosts, or between a host and the witness store.
+        SEPARATION
     }
 
     Faults(World world) {
         this.world = world;
+        this.outages = new int[world.plan.size()];
     }
 
     /// Breaks things for that many milliseconds.
@@ -67,10 +97,40 @@ final class Faults {
             int primary = world.cluster.primary();
             boolean hitsPrimary = primary >= 0 && world.chance.below(2) == 0;
             strike(
-                    world.chance.pick(world.plan.isManaged() ? KINDS : KINDS_WITHOUT_RECORD),
+                    world.chance.pick(
+                            world.plan.joint()
+                                    ? JOINT
+                                    : world.plan.isManaged() ? KINDS : KINDS_WITHOUT_RECORD),
                     hitsPrimary ? primary : world.chance.below(world.plan.size()));
             world.after(world.chance.between(100, 20_000), this::next);
         }
+    }
+
+    /// When the last fault so far ends.
+    long endsAt() {
+        return endsAt;
+    }
+
+    /// In most runs, ends the faults with a power failure of one host or of all.
+    ///
+    /// @return the database whose host stays off until [#powerOn]
+    Optional<SimPostgres> endWithOutage() {
+        int choice = world.chance.below(4);
+        if (choice == 0) {
+            return Optional.empty();
+        }
+        if (choice > 1) {
+            strike(Kind.BLACKOUT, 0);
+        }
+        int primary = world.cluster.primary();
+        SimPostgres database =
+                primary >= 0 && world.chance.below(3) > 0
+                        ? world.databases.get(primary)
+                        : world.chance.pick(world.databases);
+        world.log("FAULT host " + database.id + " stays off");
+        powerOff(database);
+        world.cluster.networkChanged();
+        return Optional.of(database);
     }
 
     boolean losesMessage() {
@@ -83,14 +143,21 @@ final class Faults {
             Kind kind = world.chance.below(2) == 0 ? Kind.NEW_LEADER : world.chance.pick(ABRUPT);
             world.after(
                     world.chance.below(600),
-                    () -> strike(kind, world.chance.below(world.plan.size())));
+                    () -> strikeIfActive(kind, world.chance.below(world.plan.size())));
         }
     }
 
     void promoted(SimPostgres database) {
         if (active && world.chance.below(4) == 0) {
             world.after(
-                    world.chance.below(800), () -> strike(world.chance.pick(ABRUPT), database.id));
+                    world.chance.below(800),
+                    () -> strikeIfActive(world.chance.pick(ABRUPT), database.id));
+        }
+    }
+
+    private void strikeIfActive(Kind kind, int id) {
+        if (active) {
+            strike(kind, id);
         }
     }
 
@@ -99,6 +166,7 @@ final class Faults {
         SimHost host = database.host;
         int length = world.chance.between(300, world.chance.below(2) == 0 ? 5000 : LONGEST);
         long until = world.now() + length;
+        endsAt = Math.max(endsAt, until);
         world.log("FAULT " + kind + " on " + id + " for " + length + " ms");
         switch (kind) {
             case CRASH -> database.crash();
@@ -111,6 +179,7 @@ final class Faults {
             }
             case CUT -> host.cutUntil = until;
             case ISOLATION -> host.isolatedUntil = until;
+            case SEPARATION -> separate(host, until);
             case FREEZE -> host.frozenUntil = Math.max(host.frozenUntil, until);
             case DAEMON_KILLED -> {
                 host.killDaemon();
@@ -124,8 +193,8 @@ final class Faults {
             }
             case REWIND_REFUSED -> database.refusesRewind = true;
             case FALSE_ALARM -> {
-                if (id == world.cluster.primary() && world.cluster.hasLeader()) {
-                    world.cluster.setAttached(id, false);
+                if (id == world.cluster.primary() && world.cluster.leader().isPresent()) {
+                    world.cluster.detach(id);
                 }
             }
             case NEW_LEADER -> world.cluster.loseLeader();
@@ -144,12 +213,23 @@ final class Faults {
                 database.crash();
             }
             case WAL_DISK_HANGS -> database.stalledUntil = until;
-            case OPERATOR_STOPS -> {
-                if (database.answers() && isIdle(host)) {
-                    database.stop();
-                    world.checker.stoppedByOperator(id);
-                }
-            }
+            case OPERATOR_STOPS -> stopByOperator(database);
+        }
+        world.cluster.networkChanged();
+    }
+
+    private void separate(SimHost host, long until) {
+        SimHost other =
+                world.chance.pick(world.hosts.stream().filter(one -> one.id != host.id).toList());
+        world.log("host " + host.id + " is separated from host " + other.id);
+        host.separatedUntil[other.id] = until;
+        other.separatedUntil[host.id] = until;
+    }
+
+    private void stopByOperator(SimPostgres database) {
+        if (database.answers() && isIdle(database.host)) {
+            database.stop();
+            world.checker.stoppedByOperator(database.id);
         }
     }
 
@@ -176,30 +256,43 @@ final class Faults {
     }
 
     private void detach(SimPostgres database) {
-        SimWatchdogs cluster = world.cluster;
-        if (cluster.hasLeader()
+        Watchdogs cluster = world.cluster;
+        if (cluster.leader().isPresent()
                 && !cluster.isFailingOver()
                 && cluster.isAttached(database.id)
                 && database.id != cluster.primary()) {
-            cluster.setAttached(database.id, false);
+            cluster.detach(database.id);
             world.checker.detachedByOperator(database.id);
         }
     }
 
-    /// Some hosts start PostgreSQL by themselves; with fencing it is held back then.
     private void losePower(SimPostgres database, int length) {
-        SimHost host = database.host;
-        host.powered = false;
-        host.killDaemon();
-        database.crash();
+        powerOff(database);
+        int outage = outages[database.id];
         world.after(
                 length,
                 () -> {
-                    host.powered = true;
-                    host.startDaemon();
-                    if (database.phase == SimPostgres.Phase.CRASHED && world.chance.below(2) == 0) {
-                        database.start(world.plan.fenced());
+                    if (outage == outages[database.id]) {
+                        powerOn(database);
                     }
                 });
+    }
+
+    void powerOff(SimPostgres database) {
+        SimHost host = database.host;
+        outages[host.id]++;
+        host.powered = false;
+        host.killDaemon();
+        database.crash();
+        if (world.mutant == Mutant.LOSES_THE_RECORD_IN_A_POWER_FAILURE) {
+            host.copy = host.writtenBack;
+        }
+    }
+
+    void powerOn(SimPostgres database) {
+        world.log("host " + database.id + " boots");
+        database.host.powered = true;
+        database.host.startDaemon();
+        world.cluster.startAtBoot(database);
     }
 }

@@ -32,7 +32,11 @@ enum Mutant {
     ADDS_A_STANDBY_WITHOUT_THE_RECORD(Checker.UNTRUE_RECORD),
     RECORDS_A_STANDBY_BEFORE_IT_HAS_CAUGHT_UP(Checker.UNTRUE_RECORD),
     DOES_NOT_WAIT_FOR_THE_WAL_SENDERS(Checker.UNTRUE_RECORD),
-    DOES_NOT_WAIT_FOR_THE_CHECKPOINTER(Checker.UNTRUE_RECORD);
+    DOES_NOT_WAIT_FOR_THE_CHECKPOINTER(Checker.UNTRUE_RECORD),
+    WRITES_THE_RECORD_WITHOUT_COMPARISON(Checker.LOST_CHANGE),
+    LOSES_THE_RECORD_IN_A_POWER_FAILURE(Checker.LOST_CHANGE),
+    ACTS_BEFORE_A_MAJORITY_HAS_STORED_THE_RECORD(Checker.UNTRUE_RECORD),
+    RESUMES_A_PRIMARY_WITHOUT_THE_RECORD(Checker.LOST_COMMIT);
 
     /// How the checker's complaint begins.
     final String complaint;
@@ -59,6 +63,11 @@ enum Mutant {
     /// Whether it needs a cluster with `replication_synchronous`.
     boolean needsRecord() {
         return compareTo(IGNORES_THE_RECORD) >= 0;
+    }
+
+    /// Whether only the joint simulation has the faults or the parts that reveal it.
+    boolean needsJointSimulation() {
+        return compareTo(WRITES_THE_RECORD_WITHOUT_COMPARISON) >= 0;
     }
 
     /// What `SynchronousSet` is told.

@@ -21,6 +21,7 @@ import org.pgwatchdog.simulator.Prng;
 /// @param archive whether all servers share a WAL archive and have a `restore_command`
 /// @param maxLoss `replication_max_loss` in records; negative for no limit
 /// @param synchronous `replication_synchronous`; unless it is off, one standby confirms each commit
+/// @param joint whether the real cores and bridge engines run, instead of a model
 record Plan(
         int size,
         int confirmations,
@@ -30,7 +31,8 @@ record Plan(
         boolean autoCopy,
         boolean archive,
         int maxLoss,
-        SynchronousMode synchronous) {
+        SynchronousMode synchronous,
+        boolean joint) {
     /// `replication_slot_limit` in records.
     static final long SLOT_LIMIT = 400;
 
@@ -51,7 +53,8 @@ record Plan(
                 chance.below(2) == 0,
                 chance.below(2) == 0,
                 chance.below(4) == 0 ? -1 : chance.below(4),
-                SynchronousMode.OFF);
+                SynchronousMode.OFF,
+                false);
     }
 
     /// A cluster in which pgwatchdog manages `synchronous_standby_names`. It has fencing, because each server has a daemon.
@@ -66,7 +69,29 @@ record Plan(
                 other.autoCopy,
                 other.archive,
                 other.maxLoss,
-                chance.below(4) == 0 ? SynchronousMode.STRICT : SynchronousMode.ON);
+                chance.below(4) == 0 ? SynchronousMode.STRICT : SynchronousMode.ON,
+                false);
+    }
+
+    /// A cluster as `setup` creates it. It also has `replication_auto_copy`, so that every standby must follow in the end.
+    static Plan drawJoint(Prng chance, int size) {
+        Plan other = drawManaged(chance);
+        return new Plan(
+                size,
+                1,
+                true,
+                IntStream.range(0, size).boxed().toList(),
+                true,
+                true,
+                other.archive,
+                other.maxLoss,
+                other.synchronous,
+                true);
+    }
+
+    /// The number of hosts. One beyond the databases is a node without a database, or in a joint simulation the witness store.
+    int hosts() {
+        return joint ? Math.max(size, 3) : size + 1;
     }
 
     boolean isManaged() {

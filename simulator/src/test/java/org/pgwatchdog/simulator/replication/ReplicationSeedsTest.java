@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// The rules of replication keep their promises in many worlds, and break one if a rule is taken out.
 final class ReplicationSeedsTest {
@@ -36,8 +37,13 @@ final class ReplicationSeedsTest {
         assertThat(promotions).as("promotions in all worlds").isGreaterThan(SEEDS);
     }
 
+    static Stream<Mutant> mutants() {
+        return Stream.of(Mutant.values())
+                .filter(one -> one != Mutant.NONE && !one.needsJointSimulation());
+    }
+
     @ParameterizedTest
-    @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
+    @MethodSource("mutants")
     void isCaught(Mutant mutant) {
         boolean caught =
                 LongStream.range(0, MUTANT_SEEDS_MAX)

@@ -35,6 +35,9 @@ final class SimDaemon {
     /// The backend that it has told to be the primary; negative if none.
     private int promoting = -1;
 
+    private long promotingSince;
+    private final Optional<SimSynchronousKeeper> synchronous;
+
     SimDaemon(World world, SimHost host) {
         this.world = world;
         this.host = host;
@@ -44,9 +47,20 @@ final class SimDaemon {
                         : Optional.empty();
         this.leader = new SimLeader(world, this);
         this.record = new SimRecord(world, this);
-        if (world.plan.isManaged() && keeper.isPresent()) {
-            new SimSynchronousKeeper(world, this).again(0);
-        }
+        this.synchronous =
+                keeper.filter(_ -> world.plan.isManaged())
+                        .map(_ -> new SimSynchronousKeeper(world, this));
+    }
+
+    /// Has the keepers look now, because the backend status has changed.
+    void hurry() {
+        keeper.ifPresent(SimKeeper::hurry);
+        synchronous.ifPresent(SimSynchronousKeeper::hurry);
+    }
+
+    /// Whether it has promoted its own database within the last minute.
+    boolean wasToldToPromote() {
+        return promoting == host.id && world.now() - promotingSince < 60_000;
     }
 
     /// Goes on after that many milliseconds, if it lives; not while it is frozen.
@@ -106,8 +120,7 @@ final class SimDaemon {
                 world.latency(),
                 () -> {
                     boolean refused =
-                            order.kind().isOfFailover()
-                                    && !(world.cluster.leads(this) && actor.host.view().inTouch());
+                            order.kind().isOfFailover() && !world.cluster.obeys(actor, this);
                     Consumer<Boolean> reply =
                             done -> {
                                 Optional<Report> report =
@@ -151,8 +164,7 @@ final class SimDaemon {
     }
 
     boolean getsThrough(SimHost target) {
-        return target.equals(host)
-                || (host.isReachable() && target.isReachable() && !world.faults.losesMessage());
+        return target.equals(host) || (host.reaches(target) && !world.faults.losesMessage());
     }
 
     Report report(int backend) {
@@ -184,6 +196,7 @@ final class SimDaemon {
                 && database.phase == SimPostgres.Phase.RUNNING
                 && !database.answers()) {
             promoting = database.id;
+            promotingSince = world.now();
             database.promote(0);
             await(5000, database::isPrimary, done);
             return;
@@ -255,6 +268,7 @@ final class SimDaemon {
                     }
                     if (database.standby && !database.isPromoting()) {
                         promoting = database.id;
+                        promotingSince = world.now();
                         database.promote(reserved);
                     }
                     await(

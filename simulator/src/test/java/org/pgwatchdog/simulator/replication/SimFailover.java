@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
@@ -24,6 +25,9 @@ final class SimFailover {
     private Report known = Report.unknown(-1);
     private ClusterRecord record = ClusterRecord.NONE;
     private long until;
+    private long limit;
+    private long grace = Order.Kind.LOOK.limit().toMillis();
+    private int primary = -1;
     private Consumer<String> end = _ -> {};
     private SortedMap<Integer, Report> reports = new TreeMap<>();
 
@@ -45,11 +49,23 @@ final class SimFailover {
         this.start = world.now();
     }
 
-    /// Goes on for that many milliseconds at most.
+    /// Has it wait only a moment for the primary and for detached backends, because they have failed.
+    SimFailover inAHurry() {
+        grace = 50;
+        return this;
+    }
+
+    /// The new primary; negative until there is one.
+    int primary() {
+        return primary;
+    }
+
+    /// Goes on for that many milliseconds at most, counted from the end of the first look.
     ///
     /// @param then gets the obstacle; empty if there is a primary
     void run(long limit, Consumer<String> then) {
-        until = world.now() + limit;
+        this.limit = limit;
+        until = Long.MAX_VALUE;
         end = then;
         run();
     }
@@ -64,10 +80,16 @@ final class SimFailover {
     }
 
     private void look() {
+        ClusterView view = daemon.host.view();
+        boolean told = world.cluster.isHostAlive(daemon, wish.lost());
         SimLeader.lookAtAll(
                 world,
                 daemon,
+                id -> id == wish.lost() ? !told : !view.isAttached(id),
+                grace,
                 all -> {
+                    until = Math.min(until, world.now() + limit);
+                    grace *= grace < Order.Kind.LOOK.limit().toMillis() ? 4 : 1;
                     reports = all;
                     known = daemon.lastPrimary;
                     succession.primaryWasLast(world.mutant.forLeader(known));
@@ -87,7 +109,8 @@ final class SimFailover {
                         daemon.host.view(),
                         reports.values().stream().map(world.mutant::forLeader).toList());
         world.log("leader " + daemon.host.id + ", for " + wish.lost() + ": " + step);
-        boolean givesUp = world.now() > until || (step instanceof Step.Attach && !mayAttach);
+        boolean late = world.now() > until && !(step instanceof Step.CutOff);
+        boolean givesUp = late || (step instanceof Step.Attach && !mayAttach);
         if (givesUp && !(step instanceof Step.Done)) {
             end.accept(step.toString());
         } else {
@@ -97,7 +120,8 @@ final class SimFailover {
 
     private void take(Step step) {
         switch (step) {
-            case Step.Done(int primary) -> {
+            case Step.Done(int backend) -> {
+                primary = backend;
                 reports.values().stream()
                         .filter(one -> one.is(Report.State.STANDBY) && one.receiver().isCutOff())
                         .filter(one -> reports.get(primary).hasAllOf(one))

@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.RecordCopy;
 
-/// One host: its power, its network and its daemon. The last host has no database. Times are milliseconds.
+/// One host: its power, its network and its daemon. A host beyond the size of the plan has no database. Times are milliseconds.
 final class SimHost {
     final int id;
     private final World world;
@@ -19,10 +19,17 @@ final class SimHost {
     long isolatedUntil;
 
     long slowUntil;
+
+    /// For each other host, until when nothing passes between the two.
+    final long[] separatedUntil;
+
     Optional<SimDaemon> daemon = Optional.empty();
 
     /// Its copy of the cluster record, which survives a power failure.
     RecordCopy copy = RecordCopy.BLANK;
+
+    /// The copy that would be on the disk if it were never flushed, for [Mutant#LOSES_THE_RECORD_IN_A_POWER_FAILURE].
+    RecordCopy writtenBack = RecordCopy.BLANK;
 
     /// What its daemon has heard of the cluster's decisions.
     ClusterView heard = ClusterView.OUT_OF_TOUCH;
@@ -33,6 +40,7 @@ final class SimHost {
     SimHost(World world, int id) {
         this.world = world;
         this.id = id;
+        this.separatedUntil = new long[world.plan.hosts()];
     }
 
     boolean isFrozen() {
@@ -51,18 +59,27 @@ final class SimHost {
         return carriesReplication() && world.now() >= cutUntil;
     }
 
+    boolean isSeparatedFrom(SimHost other) {
+        return world.now() < separatedUntil[other.id];
+    }
+
+    /// Whether its daemon and its Pgpool-II can connect to that host.
+    boolean reaches(SimHost other) {
+        return equals(other) || (isReachable() && other.isReachable() && !isSeparatedFrom(other));
+    }
+
     /// A node that was away needs a second to join again.
     boolean isInCluster() {
         return daemon.isPresent() && isReachable() && world.now() > absentAt + 1000;
     }
 
     ClusterView view() {
-        return isInCluster() && world.cluster.hasLeader() ? heard : ClusterView.OUT_OF_TOUCH;
+        return world.cluster.view(this);
     }
 
     void startDaemon() {
         if (powered && daemon.isEmpty()) {
-            daemon = Optional.of(new SimDaemon(world, this));
+            world.cluster.startDaemon(this);
         }
     }
 
@@ -70,6 +87,7 @@ final class SimHost {
     void killDaemon() {
         daemon = Optional.empty();
         absentAt = world.now();
+        world.cluster.daemonEnded(this);
         if (id < world.plan.size()) {
             SimPostgres database = world.databases.get(id);
             if (database.phase == SimPostgres.Phase.REPAIRING) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.pgwatchdog.replication.Order;
+import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Rehearsal;
 import org.pgwatchdog.replication.rules.Report;
@@ -95,12 +96,36 @@ final class SimKeeper {
                                         report.details().history(),
                                         world.databases.get(view.primary()).history().oldest());
                     }
-                    decide(view, examined);
+                    readRecord(view, own, () -> decide(view, examined));
                 });
+    }
+
+    /// The model of the watchdogs does not record who has detached a backend, so there [Upkeep] has to infer it.
+    private void readRecord(ClusterView view, Report own, Runnable then) {
+        if (!world.plan.joint()
+                || view.isAttached(database.id)
+                || !own.streamsFrom(view.primary())) {
+            then.run();
+            return;
+        }
+        Consumer<ClusterRecord> use =
+                record -> {
+                    upkeep.recordIs(record);
+                    then.run();
+                };
+        ClusterRecord local = daemon.host.copy.record();
+        if (local.detached().contains(database.id)) {
+            use.accept(local);
+        } else {
+            daemon.record.read(use);
+        }
     }
 
     private void decide(ClusterView view, Report own) {
         Upkeep.Step step = upkeep.next(time(), view, own, source, history);
+        if (own.receiver().streams()) {
+            database.heldBack = false;
+        }
         Object seen = List.of(view, own.state(), own.receiver().source());
         if (!seen.equals(lastSeen)) {
             lastSeen = seen;
@@ -148,7 +173,11 @@ final class SimKeeper {
     private void take(Upkeep.Step step, Consumer<Trouble> end) {
         switch (step) {
             case REST -> end.accept(Trouble.NONE);
-            case START, START_HELD_BACK -> start(end);
+            case START -> start(end);
+            case START_HELD_BACK -> {
+                database.holdBack();
+                start(end);
+            }
             case DEMOTE ->
                     unlessOutdated(
                             end,
@@ -196,6 +225,9 @@ final class SimKeeper {
             case COPY -> admitted(end, () -> copy(end));
             case ATTACH, DETACH -> {
                 boolean attached = step == Upkeep.Step.ATTACH;
+                if (attached) {
+                    world.checker.keeperAsksToAttach(database.id);
+                }
                 world.cluster.request(
                         daemon,
                         database.id,

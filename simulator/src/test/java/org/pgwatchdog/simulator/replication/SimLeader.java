@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -30,12 +31,23 @@ final class SimLeader {
     }
 
     /// The cluster gives this primary up.
-    void failOver(int old, int successor, Runnable then) {
+    ///
+    /// @param then gets whether there is a new one
+    void failOver(int old, int successor, Consumer<Boolean> then) {
         if (replacing) {
             daemon.after(100, () -> failOver(old, successor, then));
         } else {
-            replace(failover(old, successor, false), old, 25_000, then);
+            replace(
+                    failover(old, successor, false).inAHurry(),
+                    old,
+                    25_000,
+                    () -> then.accept(vacancy.isEmpty()));
         }
+    }
+
+    /// Stores in the record whether an operator has detached this standby.
+    void recordDetached(int backend, boolean byOperator, Consumer<Boolean> then) {
+        daemon.record.update(record -> record.withDetached(backend, byOperator), then);
     }
 
     private SimFailover failover(int old, int successor, boolean mayAttach) {
@@ -54,6 +66,9 @@ final class SimLeader {
                     lost = obstacle.isEmpty() ? -1 : old;
                     vacancy = obstacle;
                     filling = filling.filter(_ -> !obstacle.isEmpty());
+                    if (obstacle.isEmpty()) {
+                        world.cluster.promoted(daemon, failover.primary());
+                    }
                     then.run();
                 });
     }
@@ -76,7 +91,10 @@ final class SimLeader {
                             states = now;
                             statesSince = world.now();
                         }
-                        if (!replacing && (lost >= 0 || world.now() - statesSince >= 6000)) {
+                        if (!replacing
+                                && (lost >= 0
+                                        || isHostMissing(reports)
+                                        || world.now() - statesSince >= 6000)) {
                             filling =
                                     filling.or(() ->
                                             Optional.of(
@@ -92,9 +110,17 @@ final class SimLeader {
         });
     }
 
+    private boolean isHostMissing(SortedMap<Integer, Report> reports) {
+        return daemon.host.copy.record().isInUse()
+                && reports.values().stream()
+                        .anyMatch(one ->
+                                one.is(State.UNKNOWN)
+                                        && !world.cluster.isHostAlive(daemon, one.backend()));
+    }
+
     private void askIfVacant(Consumer<Boolean> then) {
         ClusterView view = daemon.host.view();
-        if (!world.cluster.leads(daemon)) {
+        if (!world.cluster.leads(daemon) || !view.inTouch()) {
             lost = -1;
             vacancy = "";
             if (view.primary() >= 0 && world.plan.maxLoss() >= 0) {
@@ -111,21 +137,52 @@ final class SimLeader {
                             lost = -1;
                             vacancy = "";
                         }
-                        then.accept(primary.is(State.STANDBY));
+                        boolean isLostAlone =
+                                primary.is(State.UNKNOWN)
+                                        && view.attached().size() == 1
+                                        && daemon.host.copy.record().isInUse();
+                        then.accept(primary.is(State.STANDBY) || isLostAlone);
                     });
         }
     }
 
     static void lookAtAll(
             World world, SimDaemon daemon, Consumer<SortedMap<Integer, Report>> then) {
+        lookAtAll(world, daemon, _ -> false, 0, then);
+    }
+
+    /// @param grace how many milliseconds longer than for the others it waits for the doubtful backends
+    static void lookAtAll(
+            World world,
+            SimDaemon daemon,
+            IntPredicate doubtful,
+            long grace,
+            Consumer<SortedMap<Integer, Report>> then) {
         SortedMap<Integer, Report> reports = new TreeMap<>();
+        List<Integer> awaited =
+                world.plan.names().keySet().stream().filter(id -> !doubtful.test(id)).toList();
+        boolean[] over = {false};
+        Runnable end =
+                () -> {
+                    if (!over[0]) {
+                        over[0] = true;
+                        SortedMap<Integer, Report> all = new TreeMap<>(reports);
+                        world.plan
+                                .names()
+                                .keySet()
+                                .forEach(id -> all.putIfAbsent(id, Report.unknown(id)));
+                        then.accept(all);
+                    }
+                };
         for (SimPostgres database : world.databases) {
             daemon.look(
                     database.id,
                     report -> {
                         reports.put(database.id, report);
                         if (reports.size() == world.plan.size()) {
-                            then.accept(reports);
+                            end.run();
+                        } else if (reports.keySet().containsAll(awaited)) {
+                            daemon.after(grace, end);
                         }
                     });
         }

@@ -79,13 +79,26 @@ final class SimPostgres {
 
     boolean checkpointDue;
     int source = Receiver.NOBODY;
+
+    /// Whether its `standby.signal` says that fencing may resume it as the primary.
+    boolean heldBack;
+
+    /// Whether a permit limits it. It does not before the first one, or after its daemon and the guard have ended.
+    boolean fenced;
+
+    /// From then on it is suspended if it is a primary.
+    long permittedUntil = Long.MAX_VALUE;
+
+    /// How often it has been started.
+    int starts = 1;
+
     private boolean wroteItsWal;
     private boolean usesSlot;
     private boolean streaming;
     private long checkpoint = end;
 
     /// The highest timeline of which it has a history file.
-    private int newestKnown = 1;
+    int newestKnown = 1;
 
     /// After a start it does not know how much it has until it has replayed all.
     private boolean knowsItsEnd = true;
@@ -116,7 +129,14 @@ final class SimPostgres {
     }
 
     boolean answers() {
-        return phase == Phase.RUNNING && world.now() >= answersFrom && !(standby && overflowed);
+        return phase == Phase.RUNNING
+                && world.now() >= answersFrom
+                && !(standby && overflowed)
+                && !isSuspended();
+    }
+
+    boolean isSuspended() {
+        return isPrimary() && world.now() >= permittedUntil;
     }
 
     boolean isBlocked() {
@@ -146,7 +166,7 @@ final class SimPostgres {
 
     /// A tenth of a second passes.
     void tick() {
-        if (phase != Phase.RUNNING || host.isFrozen()) {
+        if (phase != Phase.RUNNING || host.isFrozen() || isSuspended()) {
             streaming = false;
             return;
         }
@@ -160,10 +180,7 @@ final class SimPostgres {
             if (world.now() >= promotedAt && replayed == end) {
                 beginTimeline();
             }
-        } else if (hasClients
-                && world.now() >= stalledUntil
-                && answers()
-                && (!world.plan.fenced() || host.view().inTouch())) {
+        } else if (world.now() >= stalledUntil && answers() && world.cluster.hasClients(this)) {
             commit();
         }
         if (world.chance.below(50) == 0) {
@@ -198,7 +215,10 @@ final class SimPostgres {
     }
 
     boolean canReceiveFrom(SimPostgres other) {
-        return host.carriesReplication() && other.host.carriesReplication() && other.answers();
+        return host.carriesReplication()
+                && other.host.carriesReplication()
+                && !host.isSeparatedFrom(other.host)
+                && other.answers();
     }
 
     /// A receiver starts only when all that is there has been replayed.
@@ -233,6 +253,9 @@ final class SimPostgres {
 
     /// Changes `primary_conninfo` and reloads.
     void receiveFrom(int other, boolean withSlot) {
+        if (other >= 0) {
+            heldBack = false;
+        }
         if (isolated && other >= 0) {
             world.checker.released(this, world.databases.get(other));
             isolated = false;
@@ -274,6 +297,7 @@ final class SimPostgres {
                         + " after record "
                         + branch.fork);
         world.checker.promoted(this);
+        world.checker.requireOneWriter();
         world.faults.promoted(this);
     }
 
@@ -290,6 +314,7 @@ final class SimPostgres {
         end++;
         replayed = end;
         standby = false;
+        heldBack = false;
         streaming = false;
         overflowed = false;
         checkpointDue = true;
@@ -354,6 +379,7 @@ final class SimPostgres {
             hasClients &= !standby;
             if (!diskFull && !isMisconfigured() && !(withArchive && refusesArchivedTimeline())) {
                 awaitsRestart = false;
+                starts++;
                 synchronous.restart();
                 phase = Phase.RUNNING;
                 replayed = standby ? Math.max(checkpoint, end - 100) : end;
@@ -363,6 +389,12 @@ final class SimPostgres {
             }
         }
         return phase == Phase.RUNNING;
+    }
+
+    /// Has a former primary start as a standby that fencing may resume.
+    void holdBack() {
+        heldBack |= !standby;
+        markStandby();
     }
 
     void markStandby() {
@@ -395,6 +427,7 @@ final class SimPostgres {
         oldest = primary.checkpoint;
         newestKnown = branch.number;
         slots.clear();
+        heldBack = false;
         damaged = false;
         isolated = false;
         wroteItsWal = false;

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.RecordCopy;
 import org.pgwatchdog.replication.rules.SynchronousMode;
@@ -12,6 +13,10 @@ import org.pgwatchdog.replication.rules.SynchronousMode;
 /// Reads and writes the cluster record by the real rules of [RecordCopy], as `RecordStore` does. Every host is a member.
 final class SimRecord {
     private static final long LIMIT = 2000;
+    private static final int ATTEMPTS = 4;
+
+    /// When the kernel writes a file that was not flushed.
+    private static final long WRITE_BACK = 30_000;
 
     private final World world;
     private final SimDaemon daemon;
@@ -40,11 +45,32 @@ final class SimRecord {
                 });
     }
 
+    /// Applies a change to the latest record, and repeats that if another writer came first.
+    void update(UnaryOperator<ClusterRecord> change, Consumer<Boolean> then) {
+        read(current -> update(change, current, ATTEMPTS, then));
+    }
+
+    private void update(
+            UnaryOperator<ClusterRecord> change,
+            ClusterRecord current,
+            int attempts,
+            Consumer<Boolean> then) {
+        boolean done = !current.isUnknown() && change.apply(current).equals(current);
+        if (done || attempts == 0) {
+            then.accept(done);
+        } else {
+            replace(
+                    current,
+                    change.apply(current),
+                    result -> update(change, result, attempts - 1, then));
+        }
+    }
+
     void replace(ClusterRecord expected, ClusterRecord next, Consumer<ClusterRecord> then) {
         round = Math.max(round, daemon.host.copy.promised().round()) + 1;
         var ballot = new RecordCopy.Ballot(round, world.chance.below(Integer.MAX_VALUE));
         granted(
-                RecordCopy.promise(ballot),
+                RecordCopy.promise(ballot, next),
                 some -> RecordCopy.latest(some, members).isPresent(),
                 promises -> {
                     Optional<RecordCopy> latest = RecordCopy.latest(promises, members);
@@ -53,7 +79,11 @@ final class SimRecord {
                         return;
                     }
                     ClusterRecord current = latest.get().record();
-                    propose(ballot, current.equals(expected) ? next : current, then);
+                    boolean matches =
+                            current.equals(expected)
+                                    || (world.mutant == Mutant.WRITES_THE_RECORD_WITHOUT_COMPARISON
+                                            && !expected.isUnknown());
+                    propose(ballot, matches ? next : current, then);
                 });
     }
 
@@ -66,6 +96,11 @@ final class SimRecord {
             return;
         }
         Predicate<List<RecordCopy>> enough = some -> RecordCopy.isMajority(some.size(), members);
+        if (world.mutant == Mutant.ACTS_BEFORE_A_MAJORITY_HAS_STORED_THE_RECORD) {
+            ask(request, _ -> true, _ -> {});
+            then.accept(result);
+            return;
+        }
         granted(
                 request,
                 enough,
@@ -116,6 +151,13 @@ final class SimRecord {
     private void answer(SimHost target, RecordCopy request, Consumer<RecordCopy> arrival) {
         RecordCopy stored = target.copy.after(request);
         target.copy = stored;
+        if (world.mutant == Mutant.LOSES_THE_RECORD_IN_A_POWER_FAILURE) {
+            world.after(
+                    WRITE_BACK,
+                    () ->
+                            target.writtenBack =
+                                    target.copy.equals(stored) ? stored : target.writtenBack);
+        }
         if (daemon.getsThrough(target)) {
             daemon.after(world.latency(), () -> arrival.accept(stored));
         }

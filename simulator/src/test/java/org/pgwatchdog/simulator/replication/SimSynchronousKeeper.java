@@ -19,14 +19,38 @@ final class SimSynchronousKeeper {
     private Optional<SynchronousSet> rules = Optional.empty();
     private ClusterView refreshedFor = ClusterView.OUT_OF_TOUCH;
 
+    /// Counts the pauses, so that one which was cut short does not start a second round.
+    private long pauses;
+
+    private boolean pausing;
+    private long alertUntil;
+
     SimSynchronousKeeper(World world, SimDaemon daemon) {
         this.world = world;
         this.daemon = daemon;
         this.database = world.databases.get(daemon.host.id);
+        again(0);
     }
 
-    void again(long pause) {
-        daemon.after(pause, this::round);
+    void hurry() {
+        alertUntil = world.now() + CALM;
+        if (pausing) {
+            again(0);
+        }
+    }
+
+    private void again(long pause) {
+        long number = ++pauses;
+        pausing = true;
+        boolean alert = rules.isEmpty() && world.now() < alertUntil;
+        daemon.after(
+                alert ? Math.min(pause, BRIEF) : pause,
+                () -> {
+                    if (number == pauses) {
+                        pausing = false;
+                        round();
+                    }
+                });
     }
 
     private void round() {
@@ -41,7 +65,7 @@ final class SimSynchronousKeeper {
             again(CALM);
             return;
         }
-        if (!database.answers()) {
+        if (!database.answers() || (!view.inTouch() && rules.isEmpty())) {
             again(CALM);
             return;
         }
@@ -57,6 +81,7 @@ final class SimSynchronousKeeper {
                                         now,
                                         own));
         rules = Optional.of(current);
+        current.noteCopy(daemon.host.copy.record());
         take(current, current.next(now, view, own));
     }
 

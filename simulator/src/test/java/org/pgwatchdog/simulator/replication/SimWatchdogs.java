@@ -10,7 +10,7 @@ import org.pgwatchdog.replication.rules.ClusterView;
 /// What the cluster of watchdogs gives to replication: one leader at most, health checks, and one decision after the other.
 ///
 /// A next leader finishes a failover. The other simulations hold the real cores to that.
-final class SimWatchdogs {
+final class SimWatchdogs implements Watchdogs {
     private final World world;
     private final SortedSet<Integer> attached = new TreeSet<>();
     private final long[] answeredAt;
@@ -34,45 +34,98 @@ final class SimWatchdogs {
         attached.addAll(world.plan.names().keySet());
     }
 
-    int primary() {
+    @Override
+    public int primary() {
         return primary;
     }
 
-    boolean isFailingOver() {
+    @Override
+    public boolean isFailingOver() {
         return failing;
     }
 
-    boolean isAttached(int backend) {
+    @Override
+    public boolean isAttached(int backend) {
         return attached.contains(backend);
     }
 
-    Optional<SimDaemon> leader() {
+    @Override
+    public Optional<SimDaemon> leader() {
         return leader;
     }
 
-    boolean hasLeader() {
+    private boolean hasLeader() {
         return leader.isPresent();
     }
 
-    boolean leads(SimDaemon daemon) {
+    @Override
+    public boolean leads(SimDaemon daemon) {
         return leader.filter(daemon::equals).isPresent() && daemon.host.isInCluster();
     }
 
+    @Override
+    public ClusterView view(SimHost host) {
+        return host.isInCluster() && hasLeader() ? host.heard : ClusterView.OUT_OF_TOUCH;
+    }
+
+    @Override
+    public boolean obeys(SimDaemon actor, SimDaemon sender) {
+        return leads(sender) && actor.host.view().inTouch();
+    }
+
+    @Override
+    public boolean isHostAlive(SimDaemon daemon, int backend) {
+        return backend >= 0 && world.hosts.get(backend).isInCluster();
+    }
+
+    @Override
+    public boolean hasClients(SimPostgres database) {
+        return database.hasClients && (!world.plan.fenced() || database.host.view().inTouch());
+    }
+
+    @Override
+    public void detach(int backend) {
+        setAttached(backend, false);
+    }
+
+    @Override
+    public void startDaemon(SimHost host) {
+        host.daemon = Optional.of(new SimDaemon(world, host));
+    }
+
+    /// Some hosts start PostgreSQL by themselves; with fencing it is held back then.
+    @Override
+    public void startAtBoot(SimPostgres database) {
+        if (database.phase == SimPostgres.Phase.CRASHED && world.chance.below(2) == 0) {
+            database.start(world.plan.fenced());
+        }
+    }
+
+    @Override
+    public void runUntil(long end) {
+        while (world.now() < end) {
+            world.timeline.runNext();
+        }
+    }
+
     /// The leader gives up, or is lost.
-    void loseLeader() {
+    @Override
+    public void loseLeader() {
         leader = Optional.empty();
         failoverRuns = false;
         electionAt = world.now() + world.chance.between(100, 4000);
     }
 
     /// All nodes have restarted.
-    void forgetPrimary() {
+    @Override
+    public void forgetPrimary() {
         loseLeader();
         failing = false;
         primary = -1;
     }
 
-    void tick() {
+    @Override
+    public void tick() {
         if (leader.isPresent() && !leads(leader.get())) {
             loseLeader();
         }
@@ -121,7 +174,7 @@ final class SimWatchdogs {
         daemon.leader.failOver(
                 old,
                 successor,
-                () -> {
+                _ -> {
                     if (leads(daemon) && failing && primary == old) {
                         failing = false;
                         failoverRuns = false;
@@ -147,7 +200,8 @@ final class SimWatchdogs {
     }
 
     /// A daemon asks for a decision, which waits behind a failover.
-    void request(SimDaemon daemon, int backend, boolean wanted, Consumer<Boolean> then) {
+    @Override
+    public void request(SimDaemon daemon, int backend, boolean wanted, Consumer<Boolean> then) {
         daemon.await(
                 30_000,
                 () -> !failing,
@@ -164,7 +218,7 @@ final class SimWatchdogs {
     }
 
     /// Detaching the primary is a failover.
-    void setAttached(int backend, boolean wanted) {
+    private void setAttached(int backend, boolean wanted) {
         world.log("the cluster " + (wanted ? "attaches " : "gives up ") + backend);
         if (wanted) {
             attached.add(backend);
@@ -172,7 +226,7 @@ final class SimWatchdogs {
             failing = true;
         } else {
             attached.remove(backend);
-            world.checker.detached(backend);
+            world.checker.decidedOn(backend);
         }
         announce();
     }

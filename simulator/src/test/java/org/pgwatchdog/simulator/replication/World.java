@@ -3,6 +3,7 @@ package org.pgwatchdog.simulator.replication;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.simulator.Prng;
 import org.pgwatchdog.simulator.Timeline;
@@ -31,38 +32,61 @@ final class World {
     /// The timelines whose history files are in the WAL archive, in the order of their numbers.
     final List<Branch> archived = new ArrayList<>();
 
-    final SimWatchdogs cluster;
+    final Watchdogs cluster;
     final Faults faults;
     final Checker checker;
 
     /// All that has happened, for the report of a failure.
     final List<String> story = new ArrayList<>();
 
-    private final Timeline timeline = new Timeline();
+    final Timeline timeline = new Timeline();
     private final long[] servedAt;
     private String lastLine = "";
 
     /// @param seed a negative one is for a cluster with `replication_synchronous`
     World(long seed, Mutant mutant) {
+        this(seed, mutant, seed < 0 ? Plan::drawManaged : Plan::draw);
+    }
+
+    /// The world of a [JointRun].
+    static World joint(long seed, Mutant mutant) {
+        return new World(seed, mutant, chance -> Plan.drawJoint(chance, seed % 2 == 0 ? 3 : 2));
+    }
+
+    private World(long seed, Mutant mutant, Function<Prng, Plan> plans) {
         this.chance = new Prng(seed);
-        this.plan = seed < 0 ? Plan.drawManaged(chance) : Plan.draw(chance);
+        this.plan = plans.apply(chance);
         this.mutant = mutant;
         this.synchronousNames = plan.synchronousNames();
         this.slots = new Slots(plan.names().keySet(), Plan.SLOT_LIMIT * Branch.RECORD_BYTES);
         this.servedAt = new long[plan.size()];
         Branch first = new Branch();
-        for (int id = 0; id <= plan.size(); id++) {
+        for (int id = 0; id < plan.hosts(); id++) {
             hosts.add(new SimHost(this, id));
         }
         hosts.subList(0, plan.size())
                 .forEach(host -> databases.add(new SimPostgres(this, host, first)));
-        this.cluster = new SimWatchdogs(this);
+        this.cluster = plan.joint() ? new JointWatchdogs(this, seed) : new SimWatchdogs(this);
         this.faults = new Faults(this);
         this.checker = new Checker(this, first);
     }
 
     /// Plays it to its end, and gives the checker's complaint if it has one.
     Optional<String> run() {
+        try {
+            begin();
+            long calm = chance.below(4) == 0 ? CALM : 3000;
+            after(calm, () -> faults.begin(FAULTS));
+            cluster.runUntil(calm + FAULTS + Faults.LONGEST + HEALING);
+            checker.finish();
+            return Optional.empty();
+        } catch (Checker.Complaint complaint) {
+            return Optional.of(complaint.getMessage());
+        }
+    }
+
+    /// Starts with backend 0 as the primary, which all others follow.
+    void begin() {
         log(plan.toString());
         SimPostgres primary = databases.getFirst();
         primary.hasClients = true;
@@ -72,18 +96,7 @@ final class World {
             primary.makeSlot(standby.id);
         }
         hosts.forEach(SimHost::startDaemon);
-        long calm = chance.below(4) == 0 ? CALM : 3000;
-        after(calm, () -> faults.begin(FAULTS));
-        try {
-            tick();
-            while (now() < calm + FAULTS + Faults.LONGEST + HEALING) {
-                timeline.runNext();
-            }
-            checker.finish();
-            return Optional.empty();
-        } catch (Checker.Complaint complaint) {
-            return Optional.of(complaint.getMessage());
-        }
+        after(0, this::tick);
     }
 
     private void tick() {

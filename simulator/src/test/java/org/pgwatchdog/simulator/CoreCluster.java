@@ -1,0 +1,205 @@
+package org.pgwatchdog.simulator;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.core.effect.Effect;
+import org.pgwatchdog.core.event.Event;
+import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.core.model.MonotonicTime;
+import org.pgwatchdog.core.model.VoterMemory;
+import org.pgwatchdog.core.model.WatchdogConfig;
+import org.pgwatchdog.core.model.WatchdogConfig.Failover;
+import org.pgwatchdog.core.model.WatchdogConfig.Lease;
+import org.pgwatchdog.core.model.WitnessRecord;
+
+/// Real cores with their simulated network, disks, virtual IP and witness store, for a simulation that supplies its own
+/// bridges and databases. The checks of leases, votes and the address run after every event. Times are milliseconds.
+public final class CoreCluster {
+    private static final long NANOS = 1_000_000;
+    private static final long MILLION = 1_000_000;
+
+    /// The defaults of `wd_heartbeat_keepalive`, `wd_heartbeat_deadtime` and `leader_deadtime`.
+    private static final Duration KEEPALIVE = Duration.ofSeconds(2);
+
+    private static final Duration DEADTIME = Duration.ofSeconds(30);
+    private static final Duration LEADER_DEADTIME = Duration.ofSeconds(3);
+
+    private final SimCluster cluster;
+    private final Function<Node, Consumer<Effect>> drivers;
+
+    /// The repair for each host that is cut off from the witness store.
+    private final Map<Integer, Runnable> witnessRepairs = new TreeMap<>();
+
+    /// @param nodes two nodes have a witness store
+    /// @param drivers called when a process starts; the result receives the effects of its core
+    public CoreCluster(
+            Timeline timeline, long seed, int nodes, Function<Node, Consumer<Effect>> drivers) {
+        this.drivers = drivers;
+        Trace trace = new Trace(timeline, Optional.empty(), false);
+        this.cluster =
+                new SimCluster(plan(seed, nodes), new Seed(seed), this::core, timeline, trace);
+    }
+
+    /// The configuration that `setup` writes, with clock rates that the seed chooses.
+    private static ClusterPlan plan(long seed, int nodes) {
+        Profile profile = nodes == 2 ? Profile.WITNESSED_PRIMARIES : Profile.FENCED_PRIMARIES;
+        ClusterPlan drawn =
+                ClusterPlan.draw(
+                        new SimulationOptions(nodes, seed, Duration.ZERO, profile), new Seed(seed));
+        return new ClusterPlan(
+                drawn.configs().stream().map(CoreCluster::withDefaults).toList(),
+                KEEPALIVE,
+                DEADTIME,
+                drawn.signed(),
+                false,
+                List.of(),
+                drawn.ratesPpm());
+    }
+
+    private static WatchdogConfig withDefaults(WatchdogConfig config) {
+        Lease lease =
+                new Lease(
+                        Lease.defaultLength(DEADTIME),
+                        DEADTIME,
+                        Optional.of(Lease.of(LEADER_DEADTIME)));
+        return new WatchdogConfig(
+                config.localId(),
+                config.nodes(),
+                config.priority(),
+                config.mayLead(),
+                config.delegateIp(),
+                config.nodeName(),
+                config.pgpoolVersion(),
+                config.halfVotes(),
+                config.membership(),
+                new Failover(true, true, false, true, false, Failover.VOTE_LIFETIME_MIN),
+                config.poolConfig(),
+                config.escalationPatience(),
+                Optional.of(lease));
+    }
+
+    private Core<Event, Effect, ClusterSnapshot> core(
+            WatchdogConfig config, int firstCommandId, VoterMemory memory) {
+        Node node =
+                new Node(
+                        cluster.host(config.localId().value()),
+                        Core.real(config, firstCommandId, memory));
+        return Core.watched(node.core, node::stepped);
+    }
+
+    /// One process of a node.
+    public final class Node {
+        private final SimHost host;
+        private final Core<Event, Effect, ClusterSnapshot> core;
+        private @Nullable NodeLife life;
+        private Consumer<Effect> effects = _ -> {};
+
+        private Node(SimHost host, Core<Event, Effect, ClusterSnapshot> core) {
+            this.host = host;
+            this.core = core;
+        }
+
+        private void stepped(Replay.Step<Event, Effect> step) {
+            if (life == null) {
+                life = host.life().orElseThrow();
+                effects = drivers.apply(this);
+            }
+            step.effects().orElseThrow().forEach(effects);
+        }
+
+        private NodeLife life() {
+            return Objects.requireNonNull(life);
+        }
+
+        public int id() {
+            return host.id();
+        }
+
+        public void offer(Event event) {
+            if (event instanceof Event.FailoverWanted wanted) {
+                cluster.databaseChecker.requested(host, wanted.request());
+            }
+            life().offer(event);
+        }
+
+        /// The state after the last step. The ages in it are those of that moment.
+        public ClusterSnapshot state() {
+            return life().snapshot();
+        }
+
+        /// The state with the current ages, which takes longer to compute.
+        public ClusterSnapshot snapshot() {
+            return core.snapshot(life().now());
+        }
+
+        /// Converts a time on this node's clock to virtual time, rounding down.
+        public long virtual(MonotonicTime time) {
+            if (time.isNever()) {
+                return Long.MAX_VALUE;
+            }
+            long rest = time.nanos() - life().now().nanos();
+            long rate = MILLION + cluster.plan.ratesPpm().get(id());
+            return (cluster.timeline.now() + rest / rate * MILLION) / NANOS;
+        }
+
+        /// Orders this leader to hand over.
+        public void handOver() {
+            cluster.localFaults.switchOver(host);
+        }
+    }
+
+    /// Switches a host on if necessary, and starts its process after a moment.
+    public void start(int id) {
+        cluster.plugIn(cluster.host(id));
+        cluster.start(cluster.host(id));
+    }
+
+    public void kill(int id) {
+        cluster.kill(cluster.host(id));
+    }
+
+    public void unplug(int id) {
+        cluster.unplug(cluster.host(id));
+    }
+
+    public void setFrozen(int id, boolean frozen) {
+        if (frozen) {
+            cluster.freeze(cluster.host(id));
+        } else {
+            cluster.thaw(cluster.host(id));
+        }
+    }
+
+    /// Cuts or repairs one direction between two hosts.
+    public void setConnected(int from, int to, boolean connected) {
+        if (connected) {
+            cluster.network.cuts.heal(from, to);
+        } else {
+            cluster.network.cuts.cut(from, to);
+        }
+    }
+
+    public void setWitnessConnected(int id, boolean connected) {
+        if (connected) {
+            Optional.ofNullable(witnessRepairs.remove(id)).ifPresent(Runnable::run);
+        } else {
+            witnessRepairs.computeIfAbsent(id, _ -> cluster.witnessStore.cut(cluster.host(id)));
+        }
+    }
+
+    /// The core's record in the witness store.
+    public WitnessRecord witness() {
+        return cluster.witnessStore.record();
+    }
+
+    public void runUntil(long millis) {
+        cluster.runUntil(millis * NANOS);
+    }
+}

@@ -1,0 +1,155 @@
+package org.pgwatchdog.simulator.replication;
+
+import java.util.List;
+import java.util.Optional;
+import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.SynchronousMode;
+
+/// One run of the joint simulation. The cluster forms, suffers faults, and must then recover without an operator. In most
+/// runs one host finally stays off; the others must recover without it if that is safe, and in any case when it is back. Times
+/// are milliseconds.
+final class JointRun {
+    private static final long FAULTS = 100_000;
+
+    /// The time limit for a recovery. It includes the longest pause between two starts of a server.
+    private static final long RECOVERY = 180_000;
+
+    /// The pause after a failed base backup, which extends the time limit.
+    private static final long COPY_AGAIN = 600_000;
+
+    /// How long the cluster must stay well.
+    private static final long STABLE = 12_000;
+
+    private static final long STEP = 1000;
+
+    final World world;
+    private final JointWatchdogs cluster;
+
+    /// Whether the other hosts had to recover without one that stayed off.
+    boolean recoveredWithoutOne;
+
+    /// Even seeds have three hosts, and odd seeds have two hosts and a witness store.
+    JointRun(long seed, Mutant mutant) {
+        this.world = World.joint(seed, mutant);
+        this.cluster = (JointWatchdogs) world.cluster;
+    }
+
+    /// Plays the run to its end, and returns the complaint if there is one.
+    Optional<String> run() {
+        return run(this::randomFaults);
+    }
+
+    /// The same with a fixed sequence of faults.
+    Optional<String> run(Runnable faults) {
+        try {
+            world.begin();
+            awaitRecovery("at the start");
+            faults.run();
+            awaitRecovery("after the faults");
+            return Optional.empty();
+        } catch (Checker.Complaint complaint) {
+            return Optional.of(complaint.getMessage());
+        }
+    }
+
+    private void randomFaults() {
+        world.faults.begin(FAULTS);
+        pass(FAULTS);
+        Optional<SimPostgres> off = world.faults.endWithOutage();
+        pass(Math.max(0, world.faults.endsAt() - world.now()) + STEP);
+        if (off.isPresent()) {
+            awaitRecovery("while host " + off.get().id + " stays off");
+            recoveredWithoutOne = !mustWait();
+            world.faults.powerOn(off.get());
+        }
+    }
+
+    void pass(long millis) {
+        cluster.runUntil(world.now() + millis);
+    }
+
+    private void awaitRecovery(String when) {
+        long start = world.now();
+        long unwellAt = start;
+        while (world.now() - unwellAt < STABLE) {
+            pass(STEP);
+            Optional<String> problem = mustWait() ? Optional.empty() : problem();
+            if (problem.isPresent()) {
+                unwellAt = world.now();
+                if (unwellAt - start
+                        > RECOVERY + (world.checker.hasCopyFailed() ? COPY_AGAIN : 0)) {
+                    throw new Checker.Complaint(Checker.NOT_WELL, when + ", " + problem.get());
+                }
+            }
+        }
+        world.log("recovered " + when);
+    }
+
+    /// Whether the host that is off is ahead according to the witness store, or may have the only readable copy of a commit.
+    private boolean mustWait() {
+        return cluster.cores.witness().ahead().filter(node -> isOff(node.value())).isPresent()
+                || world.checker
+                        .storedRecord()
+                        .filter(record -> isOff(record.primary()))
+                        .filter(record ->
+                                record.standbys().isEmpty()
+                                        || record.standbys().stream()
+                                                .map(world.databases::get)
+                                                .anyMatch(one -> one.damaged || one.isSuspended()))
+                        .isPresent();
+    }
+
+    private boolean isOff(int backend) {
+        return !world.hosts.get(backend).powered;
+    }
+
+    private Optional<String> problem() {
+        int id = cluster.primary();
+        if (cluster.leader().isEmpty()) {
+            return Optional.of("no leader has a majority");
+        }
+        if (id < 0 || !world.databases.get(id).isPrimary()) {
+            return Optional.of(
+                    "there is no primary: " + cluster.leader().orElseThrow().leader.vacancy);
+        }
+        SimPostgres primary = world.databases.get(id);
+        if (primary.isSuspended()) {
+            return Optional.of("the primary, backend " + id + ", is suspended");
+        }
+        List<SimPostgres> running = world.databases.stream().filter(one -> !isOff(one.id)).toList();
+        boolean mayWait =
+                world.plan.synchronous() == SynchronousMode.STRICT
+                        && running.stream().noneMatch(one -> one.streamsFrom(id));
+        if (!mayWait && world.now() - world.checker.acknowledgedAt() > 2 * STEP) {
+            return Optional.of("backend " + id + " acknowledges no commits");
+        }
+        return running.stream()
+                .flatMap(one -> disagreement(one.host, id).stream())
+                .findFirst()
+                .or(() -> world.checker.problemWith(primary));
+    }
+
+    private Optional<String> disagreement(SimHost host, int primary) {
+        SimPgpool pool = cluster.pools.get(host.id);
+        ClusterView view = host.view();
+        // A standby on a host that is off may remain attached in the cluster, if each node keeps it
+        // in quarantine.
+        boolean agrees =
+                view.primary() == primary
+                        && pool.primary == primary
+                        && List.copyOf(pool.attached)
+                                .equals(
+                                        view.attached().stream()
+                                                .filter(id -> !isOff(id))
+                                                .sorted()
+                                                .toList())
+                        && world.databases.stream()
+                                .allMatch(one ->
+                                        view.isAttached(one.id) == cluster.isAttached(one.id));
+        return agrees
+                ? Optional.empty()
+                : Optional.of(
+                        "backend %d is the primary, but host %d has %s, and its Pgpool-II has the primary %d among %s"
+                                .formatted(primary, host.id, view, pool.primary, pool.attached));
+    }
+}

@@ -1,0 +1,96 @@
+package org.pgwatchdog.simulator.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The real core, bridge engine and replication rules together lose no acknowledged commit and recover without an operator.
+final class JointSeedsTest {
+    private static final int SEEDS = Integer.getInteger("joint.seeds", 30);
+    private static final int MUTANT_SEEDS_MAX = 400;
+    private static final String COMMAND =
+            "mvn -pl simulator -am test -Dtest=JointSeedsTest#allPromisesHold -Dsurefire.failIfNoSpecifiedTests=false -Djoint.seed=%d";
+
+    @Test
+    void allPromisesHold() {
+        Long only = Long.getLong("joint.seed");
+        if (only != null) {
+            JointRun run = new JointRun(only, Mutant.NONE);
+            Optional<String> complaint = run.run();
+            run.world.story.forEach(System.out::println);
+            assertThat(complaint).isEmpty();
+            return;
+        }
+        int promotions = 0;
+        int recoveries = 0;
+        for (long seed = 0; seed < SEEDS; seed++) {
+            JointRun run = new JointRun(seed, Mutant.NONE);
+            assertThat(run.run()).as(COMMAND, seed).isEmpty();
+            promotions += run.world.checker.promotions();
+            recoveries += run.recoveredWithoutOne ? 1 : 0;
+        }
+        assertThat(promotions).as("promotions").isGreaterThan(SEEDS);
+        assertThat(recoveries).as("recoveries while a host stayed off").isGreaterThan(SEEDS / 5);
+    }
+
+    /// The search begins at a seed that is known to reveal the mutant, and continues if the simulation has changed.
+    @ParameterizedTest
+    @CsvSource({
+        "ACTS_BEFORE_A_MAJORITY_HAS_STORED_THE_RECORD, 15",
+        "WRITES_THE_RECORD_WITHOUT_COMPARISON, 4",
+        "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 0",
+        "COMMITS_ALONE_WITHOUT_THE_RECORD, 1",
+        "ADDS_A_STANDBY_WITHOUT_THE_RECORD, 0",
+        "RECORDS_A_STANDBY_BEFORE_IT_HAS_CAUGHT_UP, 1",
+        "DOES_NOT_WAIT_FOR_THE_CHECKPOINTER, 3"
+    })
+    void isCaught(Mutant mutant, long firstSeed) {
+        boolean caught =
+                LongStream.range(firstSeed, firstSeed + MUTANT_SEEDS_MAX)
+                        .mapToObj(seed -> new JointRun(seed, mutant).run().orElse(""))
+                        .anyMatch(complaint -> complaint.startsWith(mutant.complaint));
+        assertThat(caught).as(mutant.complaint).isTrue();
+    }
+
+    @Test
+    void fencingDoesNotResumeAPrimaryThatWasReplaced() {
+        assertThat(restartOfBothFormerPrimaries(Mutant.NONE)).isEmpty();
+        assertThat(restartOfBothFormerPrimaries(Mutant.RESUMES_A_PRIMARY_WITHOUT_THE_RECORD))
+                .hasValueSatisfying(
+                        complaint -> assertThat(complaint).startsWith(Checker.LOST_COMMIT));
+    }
+
+    /// Host A fails, and B commits alone until it is restarted as a standby. After a power failure, only A is still marked as a
+    /// former primary.
+    private static Optional<String> restartOfBothFormerPrimaries(Mutant mutant) {
+        JointRun run = new JointRun(1, mutant);
+        World world = run.world;
+        SimPostgres first = world.databases.get(0);
+        SimPostgres second = world.databases.get(1);
+        return run.run(() -> {
+            world.faults.powerOff(first);
+            run.pass(30_000);
+            assertThat(world.cluster.primary()).isEqualTo(second.id);
+            assertThat(second.synchronous.running).isEmpty();
+            world.cluster.detach(second.id);
+            run.pass(3000);
+            assertThat(second.standby).isTrue();
+            world.faults.powerOff(second);
+            world.faults.powerOn(first);
+            run.pass(30_000);
+            world.faults.powerOn(second);
+        });
+    }
+
+    @Test
+    void aSeedDecidesAllThatHappens() {
+        JointRun first = new JointRun(7, Mutant.NONE);
+        JointRun second = new JointRun(7, Mutant.NONE);
+        assertThat(first.run()).isEqualTo(second.run());
+        assertThat(first.world.story).hasSizeGreaterThan(100).isEqualTo(second.world.story);
+    }
+}

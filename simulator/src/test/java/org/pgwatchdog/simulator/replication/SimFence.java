@@ -1,0 +1,98 @@
+package org.pgwatchdog.simulator.replication;
+
+/// The part of `primary_fencing` that outlives a daemon: the permit file, the server list, the guard process, and the script
+/// that runs before PostgreSQL starts. Times are milliseconds.
+final class SimFence {
+    /// How long a server that is not in the list may run as a primary before the first permit arrives.
+    private static final long GRACE = 60_000;
+
+    private final World world;
+    private final SimPostgres database;
+
+    /// The server's entry in the list, which survives a power failure.
+    Last last = Last.UNLISTED;
+
+    /// Whether the marker says that the server was promoted by mistake.
+    boolean mistaken;
+
+    private long permitEnd;
+    private boolean allowed = true;
+
+    enum Last {
+        UNLISTED,
+        /// A primary whose permit has not ended.
+        PRIMARY,
+        /// A primary whose permit has ended.
+        FORMER,
+        /// A primary that the cluster replaces.
+        REPLACED
+    }
+
+    SimFence(World world, SimPostgres database) {
+        this.world = world;
+        this.database = database;
+    }
+
+    boolean isValid() {
+        return world.now() < permitEnd;
+    }
+
+    boolean isAllowed() {
+        return allowed;
+    }
+
+    void daemonStarted() {
+        if (!isValid()) {
+            lapse();
+        }
+        if (last == Last.UNLISTED) {
+            permitEnd = world.now() + GRACE;
+            allowed = true;
+        }
+        apply(last != Last.UNLISTED);
+    }
+
+    void permit(boolean isAllowed, long end) {
+        allowed = isAllowed;
+        permitEnd = end;
+        apply(true);
+    }
+
+    private void apply(boolean fenced) {
+        database.permittedUntil = allowed ? permitEnd : 0;
+        database.fenced = fenced;
+        world.checker.requireOneWriter();
+    }
+
+    void lapse() {
+        last = last == Last.PRIMARY ? Last.FORMER : last;
+    }
+
+    void powerLost() {
+        permitEnd = 0;
+        release();
+    }
+
+    /// The guard of a killed daemon exits if it finds no primary at the end of the permit.
+    void tick() {
+        if (database.host.daemon.isEmpty() && !isValid() && !database.isPrimary()) {
+            release();
+        }
+    }
+
+    private void release() {
+        database.permittedUntil = Long.MAX_VALUE;
+        database.fenced = false;
+    }
+
+    /// Starts PostgreSQL as systemd does, unless the host is one on which only pgwatchdog starts it.
+    void startAtBoot() {
+        if (database.phase != SimPostgres.Phase.CRASHED || world.chance.below(4) == 0) {
+            return;
+        }
+        if (last == Last.PRIMARY || last == Last.FORMER) {
+            database.holdBack();
+        }
+        database.start(last != Last.UNLISTED);
+    }
+}
