@@ -82,6 +82,8 @@ public record ClusterRecord(
                 !confirming.isEmpty()
                         && others.containsAll(confirming)
                         && !successor.has(Details.Flag.CHECKPOINTER_BUSY);
+        // A primary that has committed alone is still the only server with those commits.
+        boolean othersHaveAll = backend != primary || !standbys.isEmpty();
         Set<Integer> former = new TreeSet<>(replaced);
         former.add(primary);
         former.remove(backend);
@@ -89,7 +91,7 @@ public record ClusterRecord(
                 version + 1,
                 backend,
                 Math.max(timeline, successor.timeline()),
-                commitsWillWait ? others : Set.of(),
+                commitsWillWait && othersHaveAll ? others : Set.of(),
                 former,
                 detached);
     }

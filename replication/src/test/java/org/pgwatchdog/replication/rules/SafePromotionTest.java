@@ -72,6 +72,15 @@ final class SafePromotionTest {
     }
 
     @Test
+    void aPrimaryThatHasCommittedAloneHasNoSynchronousStandbyWhenItIsPromotedAgain() {
+        Report former = synchronous("ANY 1 (s1, s2)", cutOff(0, 1, 500));
+        ClusterRecord alone = new ClusterRecord(3, 0, 1, Set.of(), Set.of());
+        assertThat(alone.promoting(former, NAMES).standbys()).isEmpty();
+        ClusterRecord confirmed = alone.writtenBy(0, 1, Set.of(1));
+        assertThat(confirmed.promoting(former, NAMES).standbys()).containsExactly(1, 2);
+    }
+
+    @Test
     void aStrayThatStillRunsAsAPrimaryIsDemoted() {
         Report stray = primary(2, 2, 900);
         stray =
