@@ -45,8 +45,8 @@ final class JointSeedsTest {
         "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 0",
         "COMMITS_ALONE_WITHOUT_THE_RECORD, 1",
         "ADDS_A_STANDBY_WITHOUT_THE_RECORD, 0",
-        "RECORDS_A_STANDBY_BEFORE_IT_HAS_CAUGHT_UP, 1",
-        "DOES_NOT_WAIT_FOR_THE_CHECKPOINTER, 3"
+        "RECORDS_A_STANDBY_BEFORE_IT_HAS_CAUGHT_UP, 5",
+        "DOES_NOT_WAIT_FOR_THE_CHECKPOINTER, 1"
     })
     void isCaught(Mutant mutant, long firstSeed) {
         boolean caught =

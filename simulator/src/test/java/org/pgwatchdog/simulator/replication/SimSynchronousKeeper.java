@@ -81,7 +81,9 @@ final class SimSynchronousKeeper {
                                         now,
                                         own));
         rules = Optional.of(current);
-        current.noteCopy(daemon.host.copy.record());
+        if (world.mutant != Mutant.WRITES_THE_RECORD_WITHOUT_COMPARISON) {
+            current.noteCopy(daemon.host.copy.record());
+        }
         take(current, current.next(now, view, own));
     }
 
