@@ -76,8 +76,7 @@ record Rewind(DataDirectory data, Path unfinished) {
         for (String program : List.of("pg_rewind", "pg_controldata")) {
             if (!programs.has(program)) {
                 throw RewindRefusal.permanent(
-                        program + " is not installed",
-                        "install it for future rewinds");
+                        program + " is not installed", "install it for future rewinds");
             }
         }
         if (!data.runs()) {
