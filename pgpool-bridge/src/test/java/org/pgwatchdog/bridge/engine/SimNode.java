@@ -123,6 +123,8 @@ final class SimNode {
             case BridgeAction.Look _ -> lookSoon();
             case BridgeAction.Question question -> ask(question);
             case BridgeAction.RunHook(var token, var call) -> runHook(token, call);
+            case BridgeAction.Prepare prepare ->
+                    throw new AssertionError("replication is not managed here: " + prepare);
             case BridgeAction.Answer(var visitor, _, _) -> {
                 answers.merge(visitor, 1, Integer::sum);
                 pool.hookAnswered(visitor);
