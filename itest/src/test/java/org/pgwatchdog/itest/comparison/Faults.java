@@ -80,7 +80,7 @@ record Faults(Site site, int primary) {
                             .collect(Collectors.toSet());
             site.network().cut(Set.of(site.network().host(primary)), others);
             Await.untilTrue("a promotion", FAILOVER_MAX, this::isAnotherPrimary);
-            Waiting.sleep(AFTERWARDS);
+            Await.elapse(AFTERWARDS);
             commits = writers.commits();
         }
         return List.of(
@@ -109,7 +109,7 @@ record Faults(Site site, int primary) {
             long begin = System.nanoTime();
             site.reboot(host);
             site.awaitHealth();
-            Waiting.sleep(AFTERWARDS);
+            Await.elapse(AFTERWARDS);
             awaitSteady(writers);
             return List.of(
                     (double) writers.failedConnectionsSince(begin),
@@ -138,9 +138,9 @@ record Faults(Site site, int primary) {
             if (System.nanoTime() - begin > FAILOVER_MAX.toNanos()) {
                 return Double.POSITIVE_INFINITY;
             }
-            Waiting.sleep(Duration.ofMillis(200));
+            Await.elapse(Duration.ofMillis(200));
         }
-        Waiting.sleep(AFTERWARDS);
+        Await.elapse(AFTERWARDS);
         return longestPause(writers.commits(), begin, System.nanoTime());
     }
 

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
+import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 
 /// Measures a new cluster without clients: the CPU time and resident memory of the [Product#units], and the CPU time of the
@@ -34,9 +35,9 @@ record IdleCost(Site site) {
     }
 
     List<Double> after(Duration age) {
-        Waiting.sleep(age);
+        Await.elapse(age);
         List<Sample> before = Site.ALL.stream().map(this::sample).toList();
-        Waiting.sleep(SPAN);
+        Await.elapse(SPAN);
         List<Sample> used =
                 Site.ALL.stream().map(host -> sample(host).since(before.get(host))).toList();
         return List.of(

@@ -61,9 +61,13 @@ public final class Await {
     /// Waits for `least`, or longer after a look that took long; it began at `begun`.
     private static void pause(Duration least, long begun) {
         long cost = (System.nanoTime() - begun) * PAUSE_PER_LOOK;
-        long length = Math.max(least.toNanos(), Math.min(cost, LONGEST.toNanos()));
+        elapse(Duration.ofNanos(Math.max(least.toNanos(), Math.min(cost, LONGEST.toNanos()))));
+    }
+
+    /// Lets the fixed interval of a measurement pass. A test waits for a condition with [#until] instead.
+    public static void elapse(Duration time) {
         try {
-            Thread.sleep(Duration.ofNanos(length));
+            Thread.sleep(time);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while waiting", e);
