@@ -27,7 +27,7 @@ class RecordFileTest {
     void copyAndPromiseOutlastTheProcess() throws IOException {
         RecordFile first = new RecordFile(state, 9000);
         assertThat(first.exchange(WRITTEN).grants(WRITTEN)).isTrue();
-        first.exchange(RecordCopy.promise(new Ballot(6, 1)));
+        first.exchange(RecordCopy.promise(new Ballot(6, 1), ClusterRecord.NONE));
 
         assertThat(state.resolve("pgwatchdog-9000.record"))
                 .hasContent(

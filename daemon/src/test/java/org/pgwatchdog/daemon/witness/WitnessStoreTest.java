@@ -143,7 +143,11 @@ class WitnessStoreTest {
 
         assertThat(store(bucket).exchange(proposal)).isEqualTo(proposal);
 
-        assertThat(store(bucket).exchange(RecordCopy.promise(new RecordCopy.Ballot(3, 0))))
+        assertThat(
+                        store(bucket)
+                                .exchange(
+                                        RecordCopy.promise(
+                                                new RecordCopy.Ballot(3, 0), ClusterRecord.NONE)))
                 .isEqualTo(proposal);
         assertThat(store(bucket).read().record()).isEqualTo(WitnessRecord.NONE);
     }

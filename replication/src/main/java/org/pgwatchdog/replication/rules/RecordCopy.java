@@ -46,12 +46,7 @@ public record RecordCopy(Ballot promised, Ballot accepted, ClusterRecord record)
         }
     }
 
-    /// The request for a promise.
-    public static RecordCopy promise(Ballot ballot) {
-        return new RecordCopy(ballot, Ballot.ZERO, ClusterRecord.NONE);
-    }
-
-    /// The same request, which also tells the member what the writer intends to store.
+    /// The request for a promise, which also tells the member what the writer intends to store.
     public static RecordCopy promise(Ballot ballot, ClusterRecord intended) {
         return new RecordCopy(
                 ballot, Ballot.ZERO, intended.isInUse() ? intended : ClusterRecord.NONE);
