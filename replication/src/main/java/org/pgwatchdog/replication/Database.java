@@ -248,7 +248,7 @@ final class Database implements AutoCloseable {
         }
     }
 
-    /// While its host is shutting down, it is neither started nor attached. systemd starts no unit during a shutdown.
+    /// While its host is shutting down, the server is neither started nor attached. systemd starts no unit during a shutdown.
     void setLeaving(boolean now) {
         leaving = new TimeLimit(now ? LEAVING_MAX : Duration.ZERO);
     }

@@ -174,7 +174,7 @@ final class Keeper implements AutoCloseable {
         }
     }
 
-    /// Only an attachment needs the word of a majority. An outdated local copy merely delays it until the copy is repaired.
+    /// The record is read from a majority only before an attachment. An outdated local copy merely delays it until the copy is repaired.
     private ClusterRecord recordForAttachment() {
         ClusterRecord local = databases.records().local();
         return local.detached().contains(backend) ? local : databases.records().read();

@@ -40,7 +40,7 @@ final class Leaving {
 
     /// Runs on the host that shuts down. The primary comes last, so that no standby of this host succeeds it.
     ///
-    /// @param leader carries out an order on the leader
+    /// @param leader executes a command on the leader
     Reply request(List<Database> local, Function<Order, Reply> leader) {
         int primary = cluster.view().primary();
         List<Database> ordered = new ArrayList<>(local);

@@ -3,7 +3,7 @@ package org.pgwatchdog.lifecheck.probe;
 import java.io.IOException;
 import java.net.Socket;
 
-/// Asks one Pgpool-II again and again for its first byte, without filling its log. A Pgpool-II that has accepted a request for
+/// Probes one Pgpool-II repeatedly without causing log messages. A Pgpool-II that has accepted a request for
 /// TLS logs the missing handshake, so it is asked for GSSAPI encryption from then on, which it declines. Thread-safe.
 final class QuietGreeting {
     /// Length 8 and request code 80877104 (PostgreSQL frontend protocol, GSSENCRequest).
