@@ -14,6 +14,7 @@ import org.pgwatchdog.vip.aws.api.FaultKind;
 /// Every call that is made here may be repeated without harm. The first attempt has only a quarter of `aws_api_timeout`
 /// and the second half of it: a connection that died silently is noticed early, and a slow service still gets its time.
 /// Pauses grow, with jitter, and are longer after throttling. An interrupt ends the attempts.
+/// If the last attempt times out only because little time was left, the result is the failure of the attempt before it.
 ///
 /// @param callLimit `aws_api_timeout`, the longest single attempt
 /// @param hurried whether the first attempts are shorter
@@ -57,9 +58,14 @@ record CallTries(Pace pace, Duration callLimit, boolean hurried) {
             if (limit.isZero()) {
                 return ApiResult.failed(outOfTime(permit, deadline));
             }
+            ApiResult<T> earlier = last;
             last = call.apply(new CallTerms(limit, false, permit));
             if (!(last instanceof ApiResult.Failed<T>(ApiFault fault))) {
                 return last;
+            }
+            boolean hadNoChance = limit.compareTo(callLimit.dividedBy(4)) < 0 && deadline.passed();
+            if (tries > 1 && hadNoChance && fault.kind() == FaultKind.TIMED_OUT) {
+                return earlier;
             }
             deadline.failed(fault);
             if (!again(fault.kind(), tries) || !deadline.pause(pauseAfter(fault.kind(), tries))) {

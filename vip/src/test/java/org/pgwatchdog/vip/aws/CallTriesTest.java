@@ -58,6 +58,25 @@ class CallTriesTest {
     }
 
     @Test
+    void aLastAttemptWithoutEnoughTimeDoesNotHideTheCause() {
+        faults.addAll(List.of(FaultKind.BUSY, FaultKind.TIMED_OUT));
+
+        ApiResult<String> result =
+                tries.read(
+                        in(Duration.ofMillis(60)),
+                        terms -> {
+                            if (faults.peek() == FaultKind.TIMED_OUT) {
+                                pace.advance(terms.limit());
+                            }
+                            return call().apply(terms);
+                        });
+
+        assertThat(limits).hasSize(2);
+        assertThat(result)
+                .isEqualTo(ApiResult.failed(ApiFault.local(FaultKind.BUSY, "Call", "x", "")));
+    }
+
+    @Test
     void throttlingIsGivenMoreRoom() {
         faults.addAll(List.of(FaultKind.THROTTLED, FaultKind.THROTTLED));
         tries.read(in(Duration.ofSeconds(30)), call());
