@@ -320,7 +320,8 @@ class NewClusterIT {
         awaitRows();
     }
 
-    /// As a reboot stops and starts them.
+    /// The services stop and start as in a reboot, which does not wait for the result. The start of a former primary's unit
+    /// fails if pgwatchdog stops that server for a rewind just then.
     @Test
     @Order(9)
     void primarysHostGoesDownUnannouncedAndThenAllDo() {
@@ -328,11 +329,12 @@ class NewClusterIT {
         sh(0, "systemctl stop" + services);
         awaitStatus(status -> status.matches("(?s).*\n[12] +pg.:5432 +up +primary .*"));
         write();
-        sh(0, "systemctl start" + services);
+        sh(0, "systemctl start --no-block" + services);
         awaitCluster(primary());
+        assertThat(machines.get(0).property(UNIT, "ActiveState")).isIn("active", "activating");
 
         ALL.forEach(id -> sh(id, "systemctl stop" + services));
-        ALL.forEach(id -> sh(id, "systemctl start" + services));
+        ALL.forEach(id -> sh(id, "systemctl start --no-block" + services));
 
         write();
         awaitCluster(primary());
@@ -355,7 +357,7 @@ class NewClusterIT {
 
         assertThat(machines.get(old).journal("pgwatchdog"))
                 .containsPattern("backend " + old + " is leaving: backend . is the primary now");
-        sh(old, "systemctl start postgresql pgpool2 pgwatchdog " + UNIT);
+        sh(old, "systemctl start --no-block postgresql pgpool2 pgwatchdog " + UNIT);
         awaitStatus(status -> status.matches("(?s).*\n[^" + old + "] +pg.:5432 +up +primary .*"));
         write();
         awaitCluster(primary());
