@@ -12,20 +12,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.pgwatchdog.replication.rules.SynchronousMode;
 
 /// Replication as one node manages it. Thread-safe; all but [#start] and [#changed] block, with a limit.
 public final class Replication implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Replication.class);
-
     /// How long the cluster's failover waits for a standby that is safe to promote. Afterwards the cluster has no primary, and
     /// the leader goes on trying.
     private static final Duration FAILOVER = Duration.ofSeconds(25);
@@ -33,9 +30,15 @@ public final class Replication implements AutoCloseable {
     /// How often the leader looks whether there is a primary.
     private static final Duration WATCH = Duration.ofSeconds(2);
 
-    /// How long nobody must have been a primary, and no database must have changed its state, before the leader promotes one by
-    /// itself. `primary_fencing` is faster in giving a held-back primary its role again.
+    /// The same while this node knows of no running primary.
+    private static final Duration WATCH_CLOSELY = Duration.ofMillis(250);
+
+    /// How long there must have been no primary, and no server must have changed its state, before the leader promotes one by
+    /// itself. `primary_fencing` is faster in resuming a held-back primary.
     private static final Duration VACANCY = Duration.ofSeconds(6);
+
+    /// The same with `replication_synchronous`, where fencing resumes no primary. A failover may be about to begin.
+    private static final Duration VACANCY_WITH_RECORD = Duration.ofSeconds(3);
 
     /// How long a status waits for new reports, and the age from which it asks for them.
     private static final Duration STATUS = Duration.ofMillis(500);
@@ -51,8 +54,9 @@ public final class Replication implements AutoCloseable {
     private final ReentrantLock replacing = new ReentrantLock();
     private final AtomicBoolean switching = new AtomicBoolean();
     private final Map<Integer, CompletableFuture<Reply>> looks = new ConcurrentHashMap<>();
-    private final Thread watch =
-            Thread.ofPlatform().daemon().name("primary-vacancy").unstarted(this::watch);
+    private Duration pause = WATCH;
+    private final PeriodicWatch watch =
+            new PeriodicWatch("primary-vacancy", this::watch, () -> pause);
 
     /// The primary for which this leader has found no successor yet; negative if there is none.
     private volatile int lost = -1;
@@ -100,8 +104,8 @@ public final class Replication implements AutoCloseable {
         return databases.wasToldToPromote(backend);
     }
 
-    /// Whether `primary_fencing` may make this server the primary again. Fencing does not know of a later primary that has been
-    /// restarted as a standby, but the cluster record does.
+    /// Whether `primary_fencing` may make this server the primary again, as a leader without `replication_synchronous` orders.
+    /// Fencing does not know of a later primary that has been restarted as a standby, but the cluster record does.
     public boolean mayResume(int backend) {
         return databases.records().read().permitsResuming(backend);
     }
@@ -109,6 +113,9 @@ public final class Replication implements AutoCloseable {
     /// The cluster has decided something about the backends.
     public void changed() {
         databases.hurry();
+        if (!vacancy.isEmpty()) {
+            watch.lookNow();
+        }
     }
 
     /// The one of these standbys that has the highest LSN; negative if none answers at once. This is only a preference:
@@ -247,20 +254,23 @@ public final class Replication implements AutoCloseable {
     }
 
     private void watch() {
-        while (Waits.sleep(WATCH)) {
-            try {
-                rehearseOnce();
-                samplePrimary();
-                if (!isVacant()) {
-                    states = List.of();
-                    filling = null;
-                } else if (hasSettled()) {
-                    fillVacancy();
-                }
-            } catch (RuntimeException fault) { // The next look may go better.
-                LOG.error("looking for the primary failed", fault);
-            }
+        pause = WATCH;
+        rehearseOnce();
+        samplePrimary();
+        ClusterView view = cluster.view();
+        if (!isVacant(view)) {
+            states = List.of();
+            filling = null;
+            pause = view.inTouch() ? WATCH : WATCH_CLOSELY;
+        } else if (hasSettled()) {
+            fillVacancy();
+        } else {
+            pause = WATCH_CLOSELY;
         }
+    }
+
+    private boolean promotesByRecord() {
+        return limits.synchronous() != SynchronousMode.OFF;
     }
 
     /// Java needs some tenths of a second for the first use of the rules, which clients would otherwise wait in a failover. Any
@@ -288,8 +298,7 @@ public final class Replication implements AutoCloseable {
     }
 
     /// A primary that does not answer is left to the cluster's vote, unless there is no other attached backend for that vote.
-    private boolean isVacant() {
-        ClusterView view = cluster.view();
+    private boolean isVacant(ClusterView view) {
         if (!cluster.leads() || !view.inTouch()) {
             lost = -1;
             vacancy = "";
@@ -308,7 +317,8 @@ public final class Replication implements AutoCloseable {
                 primary == Report.State.UNKNOWN
                         && view.attached().size() == 1
                         && databases.records().local().isInUse();
-        return (primary == Report.State.STANDBY || isLostAlone) && !view.paused();
+        return (primary == Report.State.STANDBY || isLostAlone)
+                && (!view.paused() || promotesByRecord());
     }
 
     private boolean hasSettled() {
@@ -326,13 +336,22 @@ public final class Replication implements AutoCloseable {
                                 .anyMatch(one ->
                                         one.is(Report.State.UNKNOWN)
                                                 && !cluster.isHostAlive(one.backend()));
-        return lost >= 0 || hostIsMissing || Pace.since(statesSince).compareTo(VACANCY) >= 0;
+        // After a restart of all hosts there is nothing to wait for once every server is up.
+        boolean allHaveBooted =
+                promotesByRecord()
+                        && databases.lastPrimary().backend() < 0
+                        && now.stream().allMatch(Report.State.STANDBY::equals);
+        Duration patience = promotesByRecord() ? VACANCY_WITH_RECORD : VACANCY;
+        return lost >= 0
+                || hostIsMissing
+                || allHaveBooted
+                || Pace.since(statesSince).compareTo(patience) >= 0;
     }
 
     private void fillVacancy() {
         String before = vacancy;
         Failover failover =
-                filling == null ? failover(lost, cluster.view().primary(), false, true) : filling;
+                filling == null ? failover(lost, formerPrimary(), false, true) : filling;
         Reply reply = run(failover, lost, WATCH);
         filling = reply.succeeded() ? null : failover;
         if (reply.succeeded() || !vacancy.equals(before)) {
@@ -340,6 +359,12 @@ public final class Replication implements AutoCloseable {
                     true,
                     "the cluster had no primary: " + (reply.succeeded() ? reply.text() : vacancy));
         }
+    }
+
+    /// The server that keeps its role if it can; negative if there is none.
+    private int formerPrimary() {
+        int named = cluster.view().primary();
+        return named >= 0 || lost >= 0 ? named : databases.records().local().primary();
     }
 
     /// Why this leader has promoted no standby, though there is no primary; empty if there is no such thing.
@@ -373,7 +398,7 @@ public final class Replication implements AutoCloseable {
 
     @Override
     public void close() {
-        watch.interrupt();
+        watch.close();
         databases.close();
     }
 }

@@ -38,23 +38,35 @@ public final class CoreCluster {
     private final Map<Integer, Runnable> witnessRepairs = new TreeMap<>();
 
     /// @param nodes two nodes have a witness store
+    /// @param promotesByRecord false lets fencing resume a former primary
     /// @param drivers called when a process starts; the result receives the effects of its core
     public CoreCluster(
-            Timeline timeline, long seed, int nodes, Function<Node, Consumer<Effect>> drivers) {
+            Timeline timeline,
+            long seed,
+            int nodes,
+            boolean promotesByRecord,
+            Function<Node, Consumer<Effect>> drivers) {
         this.drivers = drivers;
         Trace trace = new Trace(timeline, Optional.empty(), false);
         this.cluster =
-                new SimCluster(plan(seed, nodes), new Seed(seed), this::core, timeline, trace);
+                new SimCluster(
+                        plan(seed, nodes, promotesByRecord),
+                        new Seed(seed),
+                        this::core,
+                        timeline,
+                        trace);
     }
 
     /// The configuration that `setup` writes, with clock rates that the seed chooses.
-    private static ClusterPlan plan(long seed, int nodes) {
+    private static ClusterPlan plan(long seed, int nodes, boolean promotesByRecord) {
         Profile profile = nodes == 2 ? Profile.WITNESSED_PRIMARIES : Profile.FENCED_PRIMARIES;
         ClusterPlan drawn =
                 ClusterPlan.draw(
                         new SimulationOptions(nodes, seed, Duration.ZERO, profile), new Seed(seed));
         return new ClusterPlan(
-                drawn.configs().stream().map(CoreCluster::withDefaults).toList(),
+                drawn.configs().stream()
+                        .map(config -> withDefaults(config, promotesByRecord))
+                        .toList(),
                 KEEPALIVE,
                 DEADTIME,
                 drawn.signed(),
@@ -63,7 +75,7 @@ public final class CoreCluster {
                 drawn.ratesPpm());
     }
 
-    private static WatchdogConfig withDefaults(WatchdogConfig config) {
+    private static WatchdogConfig withDefaults(WatchdogConfig config, boolean promotesByRecord) {
         Lease lease =
                 new Lease(
                         Lease.defaultLength(DEADTIME),
@@ -79,7 +91,14 @@ public final class CoreCluster {
                 config.pgpoolVersion(),
                 config.halfVotes(),
                 config.membership(),
-                new Failover(true, true, false, true, false, Failover.VOTE_LIFETIME_MIN),
+                new Failover(
+                        true,
+                        true,
+                        false,
+                        true,
+                        false,
+                        Failover.VOTE_LIFETIME_MIN,
+                        promotesByRecord),
                 config.poolConfig(),
                 config.escalationPatience(),
                 Optional.of(lease));

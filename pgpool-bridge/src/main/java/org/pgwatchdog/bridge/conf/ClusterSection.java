@@ -136,7 +136,8 @@ record ClusterSection(ConfigValues configValues) {
                         configValues.flag("allow_multiple_failover_requests_from_node"),
                         bridge.mode() != BridgeSettings.Mode.OFF,
                         bridge.clusteringMode().isReplicatedByPgpool(),
-                        VoteLifetime.of(poolConfig)),
+                        VoteLifetime.of(poolConfig),
+                        SynchronousSetting.isInEffect(configValues)),
                 poolConfig,
                 longer(ESCALATION_PATIENCE_MIN, VipSection.raisingTimeout(configValues)),
                 Optional.of(vipLease)

@@ -23,6 +23,10 @@ public enum SynchronousSetting {
         return values.choice(NAME, SynchronousSetting.class);
     }
 
+    static boolean isInEffect(ConfigValues values) {
+        return of(values) != OFF && values.flag(ReplicationSettings.MANAGE);
+    }
+
     /// Only warns, because a node must still start after an operator has removed a node or the witness store in an emergency.
     static void judge(ConfigValues values) {
         if (of(values) == OFF) {

@@ -25,7 +25,13 @@ final class JointWatchdogs implements Watchdogs {
 
     JointWatchdogs(World world, long seed) {
         this.world = world;
-        this.cores = new CoreCluster(world.timeline, seed, world.plan.size(), this::started);
+        this.cores =
+                new CoreCluster(
+                        world.timeline,
+                        seed,
+                        world.plan.size(),
+                        world.mutant != Mutant.RESUMES_A_PRIMARY_WITHOUT_THE_RECORD,
+                        this::started);
         this.decided = new ClusterView(true, false, 0, world.plan.names().keySet());
         for (SimPostgres database : world.databases) {
             pools.add(new SimPgpool(world, database.host));

@@ -10,6 +10,7 @@ import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Succession;
+import org.pgwatchdog.replication.rules.SynchronousMode;
 
 /// What a daemon does while it leads, as `Replication` does: the cluster's failovers, and its own watch for a vacancy.
 final class SimLeader {
@@ -27,7 +28,7 @@ final class SimLeader {
     SimLeader(World world, SimDaemon daemon) {
         this.world = world;
         this.daemon = daemon;
-        daemon.after(2000, this::watch);
+        daemon.after(0, this::watch);
     }
 
     /// The cluster gives this primary up.
@@ -79,7 +80,7 @@ final class SimLeader {
             if (!vacant) {
                 states = List.of();
                 filling = Optional.empty();
-                again.run();
+                daemon.after(daemon.host.view().inTouch() ? 2000 : 250, this::watch);
                 return;
             }
             lookAtAll(
@@ -91,23 +92,33 @@ final class SimLeader {
                             states = now;
                             statesSince = world.now();
                         }
-                        if (!replacing
-                                && (lost >= 0
-                                        || isHostMissing(reports)
-                                        || world.now() - statesSince >= 6000)) {
+                        if (!replacing && hasSettled(reports)) {
                             filling =
                                     filling.or(() ->
-                                            Optional.of(
-                                                    failover(
-                                                            lost,
-                                                            daemon.host.view().primary(),
-                                                            true)));
+                                            Optional.of(failover(lost, formerPrimary(), true)));
                             replace(filling.orElseThrow(), lost, 2000, again);
                         } else {
-                            again.run();
+                            daemon.after(250, this::watch);
                         }
                     });
         });
+    }
+
+    private boolean hasSettled(SortedMap<Integer, Report> reports) {
+        boolean byRecord = world.plan.synchronous() != SynchronousMode.OFF;
+        boolean allHaveBooted =
+                byRecord
+                        && daemon.lastPrimary.backend() < 0
+                        && states.stream().allMatch(State.STANDBY::equals);
+        return lost >= 0
+                || isHostMissing(reports)
+                || allHaveBooted
+                || world.now() - statesSince >= (byRecord ? 3000 : 6000);
+    }
+
+    private int formerPrimary() {
+        int named = daemon.host.view().primary();
+        return named >= 0 || lost >= 0 ? named : daemon.host.copy.record().primary();
     }
 
     private boolean isHostMissing(SortedMap<Integer, Report> reports) {

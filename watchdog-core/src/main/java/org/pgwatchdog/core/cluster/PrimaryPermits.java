@@ -348,8 +348,13 @@ public final class PrimaryPermits {
 
     /// Which of a node's databases is to be the primary again: the one that was the last, if nobody at all is a primary. The
     /// cluster must take it for the primary or know of none, and every node must be there to tell what it holds.
+    ///
+    /// With a cluster record, only managed replication promotes. Otherwise A could be resumed here while B is being promoted
+    /// there: A would get the permit, and the record would name B.
     List<Integer> resumingOf(Optional<GuardedDatabases> said) {
-        if (said.isEmpty() || said.get().held().isEmpty()) {
+        if (said.isEmpty()
+                || said.get().held().isEmpty()
+                || cluster.config().failover().promotesByRecord()) {
             return List.of();
         }
         boolean vacant =

@@ -146,13 +146,16 @@ public record WatchdogConfig(
     /// @param pgpoolReplicates whether pgpool itself writes to all backends (`backend_clustering_mode`
     ///     `native_replication` or `snapshot_isolation`), so that online recovery must hold back clients
     /// @param voteLifetime how long votes are valid, from this node's health check settings; at least 15 s
+    /// @param promotesByRecord whether managed replication decides by the cluster record which server is promoted when there
+    ///     is no primary (`replication_synchronous`); fencing then resumes no former primary
     public record Failover(
             boolean whenQuorumExists,
             boolean requireConsensus,
             boolean allowMultipleRequests,
             boolean canExecute,
             boolean pgpoolReplicates,
-            Duration voteLifetime) {
+            Duration voteLifetime,
+            boolean promotesByRecord) {
         /// The native minimum (`FAILOVER_COMMAND_FINISH_TIMEOUT`).
         public static final Duration VOTE_LIFETIME_MIN = Duration.ofSeconds(15);
 
@@ -164,6 +167,24 @@ public record WatchdogConfig(
                 throw new IllegalArgumentException(
                         "vote lifetime " + voteLifetime + " is below 15 s");
             }
+        }
+
+        /// The settings of a cluster without a cluster record.
+        public Failover(
+                boolean whenQuorumExists,
+                boolean requireConsensus,
+                boolean allowMultipleRequests,
+                boolean canExecute,
+                boolean pgpoolReplicates,
+                Duration voteLifetime) {
+            this(
+                    whenQuorumExists,
+                    requireConsensus,
+                    allowMultipleRequests,
+                    canExecute,
+                    pgpoolReplicates,
+                    voteLifetime,
+                    false);
         }
     }
 

@@ -26,6 +26,7 @@ import org.pgwatchdog.core.model.BackendState;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.QuorumStatus;
+import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.core.model.WatchdogState;
 
 /// A standby that guards backend 1, the primary, and follows node 0.
@@ -160,8 +161,51 @@ final class PrimaryGuardTest {
         assertThat(allowedDuring(leader, 8, standby, promoted)).containsOnly(2);
     }
 
-    /// The backends that the leader permits while nodes 1 and 2 answer this many beacons.
+    @Test
+    void aLeaderResumesNoPrimaryIfTheClusterRecordDecides() {
+        assertThat(resumedAfterAPowerFailure(false)).containsOnly(1);
+        assertThat(resumedAfterAPowerFailure(true)).isEmpty();
+    }
+
+    private static List<Integer> resumedAfterAPowerFailure(boolean promotesByRecord) {
+        var failover =
+                new WatchdogConfig.Failover(
+                        true,
+                        true,
+                        false,
+                        true,
+                        false,
+                        WatchdogConfig.Failover.VOTE_LIFETIME_MIN,
+                        promotesByRecord);
+        SoloNode leader =
+                SoloNode.leaderOf(
+                        Configs.bridged(0, 3, failover).withLease(Configs.leased(0, 3, 9).lease()),
+                        List.of(
+                                Configs.leasedInfo(
+                                        1, WatchdogState.STANDBY, Configs.promised(1, 0)),
+                                Configs.leasedInfo(
+                                        2, WatchdogState.STANDBY, Configs.promised(1, 0))));
+        leader.happen(
+                new Event.BackendsReported(
+                        new BackendStatuses(
+                                List.of(BackendState.UP, BackendState.UP, BackendState.UP), -1),
+                        List.of()));
+        GuardedDatabases held = new GuardedDatabases(List.of(1), List.of(), PRIMARY);
+        GuardedDatabases standby = new GuardedDatabases(List.of(2), List.of(), List.of());
+        return permitsDuring(leader, 20, held, standby)
+                .flatMap(permit -> permit.resuming().stream())
+                .toList();
+    }
+
     private static List<Integer> allowedDuring(
+            SoloNode leader, int beacons, GuardedDatabases... databases) {
+        return permitsDuring(leader, beacons, databases)
+                .flatMap(permit -> permit.allowed().stream())
+                .toList();
+    }
+
+    /// The permits that the leader grants while nodes 1 and 2 answer this many beacons.
+    private static Stream<PrimaryPermit> permitsDuring(
             SoloNode leader, int beacons, GuardedDatabases... databases) {
         List<Effect> effects = new ArrayList<>();
         for (int beacon = 0; beacon < beacons; beacon++) {
@@ -175,9 +219,8 @@ final class PrimaryGuardTest {
         }
         return effects.stream()
                 .flatMap(effect ->
-                        Stream.concat(permitFor(1, effect).stream(), permitFor(2, effect).stream()))
-                .flatMap(permit -> permit.allowed().stream())
-                .toList();
+                        Stream.concat(
+                                permitFor(1, effect).stream(), permitFor(2, effect).stream()));
     }
 
     private static NodeInfo guarding(int id, WatchdogState state, GuardedDatabases databases) {
