@@ -293,8 +293,14 @@ public final class SilentHosts implements AutoCloseable {
                         .noneMatch(SilentHosts::isAnswer);
     }
 
+    /// With a cluster record, a host that has not returned from a power failure counts too, because the others can go on without it.
     private boolean isGone(NodeSnapshot node) {
-        return (node.state() == WatchdogState.LOST || node.state() == WatchdogState.SHUTDOWN)
+        boolean neverSeen =
+                node.state() == WatchdogState.DEAD
+                        && settings.cluster().failover().promotesByRecord();
+        return (node.state() == WatchdogState.LOST
+                        || node.state() == WatchdogState.SHUTDOWN
+                        || neverSeen)
                 && !node.reachable()
                 && (node.inState().compareTo(FRESH) < 0 || looks % SELDOM == 0);
     }

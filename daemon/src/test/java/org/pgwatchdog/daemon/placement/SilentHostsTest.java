@@ -49,9 +49,15 @@ class SilentHostsTest {
     private Duration lastHeard = Duration.ofSeconds(1);
     private SilentHosts hosts;
 
+    @TempDir private Path directory;
+
     @BeforeEach
-    void configure(@TempDir Path directory) throws IOException {
-        StringBuilder text = new StringBuilder("use_watchdog = on\nprimary_fencing = on\n");
+    void configure() throws IOException {
+        configureWith("");
+    }
+
+    private void configureWith(String lines) throws IOException {
+        StringBuilder text = new StringBuilder("use_watchdog = on\nprimary_fencing = on\n" + lines);
         for (int node = 0; node < 3; node++) {
             text.append(NODE.formatted(node, node + 1));
         }
@@ -82,6 +88,18 @@ class SilentHostsTest {
     @Test
     void databaseOnTheHostOfALostNodeIsReportedIfItDoesNotAnswer() {
         hosts.look(cluster(WatchdogState.LOST, false));
+
+        assertThat(silent).containsExactly(1);
+    }
+
+    @Test
+    void hostThatHasNotBootedIsReportedOnlyWithAClusterRecord() throws IOException {
+        hosts.look(cluster(WatchdogState.DEAD, false));
+        assertThat(silent).isEmpty();
+
+        configureWith(
+                "wd_authkey = 'key'\nmanage_replication = on\nreplication_synchronous = on\n");
+        hosts.look(cluster(WatchdogState.DEAD, false));
 
         assertThat(silent).containsExactly(1);
     }

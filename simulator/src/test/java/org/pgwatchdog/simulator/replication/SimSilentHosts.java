@@ -52,7 +52,7 @@ final class SimSilentHosts {
                                     .isPresent();
             boolean lost = node.state() == WatchdogState.LOST;
             boolean gone =
-                    lost
+                    (lost || node.state() == WatchdogState.DEAD)
                             && !node.reachable()
                             && (node.inState().compareTo(FRESH) < 0 || looks % SELDOM == 0);
             if (!node.id().equals(now.local()) && (silent || gone)) {
