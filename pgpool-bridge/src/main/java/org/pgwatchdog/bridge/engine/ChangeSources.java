@@ -187,10 +187,11 @@ final class ChangeSources {
     }
 
     /// Whether the host of this quarantined standby has fallen silent only a moment ago. Then nobody votes on it, not even if
-    /// another node asks for votes: after a short cut it is to come back by itself.
+    /// another node asks for votes: after a short cut it is to come back by itself. That does not apply once it has been promoted.
     private boolean mayComeBack(int backend) {
         MonotonicTime since = silentSince.get(backend);
         return since != null
+                && backend != state.backends().primary()
                 && !state.now().hasReached(since.plus(EngineLimits.SILENT_HOST_PATIENCE));
     }
 
