@@ -26,6 +26,9 @@ public final class ClientHold implements AutoCloseable {
     /// How long a planned change waits for the logins that are in progress.
     private static final Duration LOGIN_MAX = Duration.ofMillis(500);
 
+    /// The same before a standby is detached. It is shorter, because those logins hang if the standby has failed.
+    private static final Duration LOGIN_BEFORE_DETACHMENT = Duration.ofMillis(300);
+
     /// Pgpool sleeps for a second after a change, and begins the next one only then.
     private static final Duration SLEEP_MAX = Duration.ofMillis(1500);
 
@@ -147,6 +150,12 @@ public final class ClientHold implements AutoCloseable {
     /// The same for an attachment, which is less urgent than a detachment.
     PoolAccess.Verdict duringAttachment(Supplier<PoolAccess.Verdict> request) {
         return during(request, LOGIN_MAX, () -> holdAfterLogins(ATTACH_MAX));
+    }
+
+    /// The same for the detachment of a standby, which may be running: Pgpool-II refuses a client whose login it interrupts.
+    PoolAccess.Verdict duringDetachmentOfStandby(Supplier<PoolAccess.Verdict> request) {
+        return during(
+                request, BUSY_MAX, () -> holdAfterLogins(CHANGE_MAX, LOGIN_BEFORE_DETACHMENT));
     }
 
     /// @param busy how long to wait for a main process that is busy

@@ -3,6 +3,7 @@ package org.pgwatchdog.bridge.access;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.pgwatchdog.bridge.engine.PoolChange;
 import org.pgwatchdog.bridge.engine.PoolView;
 import org.pgwatchdog.bridge.pcp.PcpAccepted;
@@ -33,6 +34,7 @@ public final class PcpPool implements PoolAccess {
     private volatile PcpNode.Layout layout = PcpNode.Layout.V4_3;
     private volatile String seen = "";
     private volatile boolean hadChanges;
+    private volatile int primary = -1;
 
     /// A pool that is not freed when it hangs or mixes up its backends.
     ///
@@ -85,9 +87,12 @@ public final class PcpPool implements PoolAccess {
                 statisticsNamePrimary && now.hasHealthStatistics()
                         ? patient.allHealthCheckStatistics().map(PcpPool::ofStatistics)
                         : patient.nodes().map(PcpPool::ofNodes);
-        return outcome instanceof PcpOutcome.Done<List<PoolView.Backend>>(var backends)
-                ? new Look.Seen(new PoolView(backends, incarnation, now.hasRoles(), hadChanges))
-                : new Look.Failed(outcome.line());
+        if (!(outcome instanceof PcpOutcome.Done<List<PoolView.Backend>>(var backends))) {
+            return new Look.Failed(outcome.line());
+        }
+        PoolView view = new PoolView(backends, incarnation, now.hasRoles(), hadChanges);
+        primary = view.primary();
+        return new Look.Seen(view);
     }
 
     /// The form of PCP that this pool speaks, and so do the tools of the same package; that of 4.3 until the first
@@ -160,9 +165,13 @@ public final class PcpPool implements PoolAccess {
         if (change instanceof PoolChange.Detach(int id)) {
             sessions.freeWorker(id);
         }
-        return change instanceof PoolChange.Attach
-                ? hold.duringAttachment(() -> request(change))
-                : hold.during(() -> request(change));
+        Supplier<Verdict> request = () -> request(change);
+        return switch (change) {
+            case PoolChange.Attach _ -> hold.duringAttachment(request);
+            case PoolChange.Detach(int id) when primary >= 0 && id != primary ->
+                    hold.duringDetachmentOfStandby(request);
+            case PoolChange.Detach _, PoolChange.Promote _ -> hold.during(request);
+        };
     }
 
     private Verdict request(PoolChange change) {
