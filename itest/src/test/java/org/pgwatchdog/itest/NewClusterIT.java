@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,7 @@ import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Layout;
 import org.pgwatchdog.itest.net.TestHosts;
+import org.pgwatchdog.itest.systemd.ManualPage;
 import org.pgwatchdog.itest.systemd.SystemdHost;
 
 /// The README's new cluster on three Debian hosts with a [ProductionDatabase], and its life with `manage_replication`. Each
@@ -47,6 +49,7 @@ class NewClusterIT {
     private final List<SystemdHost> machines = new ArrayList<>();
     private TestHosts hosts;
     private ProductionDatabase production;
+    private boolean created;
     private int rows;
 
     @BeforeAll
@@ -89,23 +92,25 @@ class NewClusterIT {
         }
     }
 
-    @Test
-    @Order(1)
-    void commandsOfTheReadmeMakeAPrimaryAndTwoStandbys() throws IOException {
+    /// The first step that runs creates the cluster, so that any step can be run or repeated alone.
+    @BeforeEach
+    void createClusterOnce() {
+        if (created) {
+            return;
+        }
+        created = true;
         List<String> commands =
-                Files.readAllLines(Path.of("..", "README.md")).stream()
-                        .dropWhile(line -> !line.startsWith("**A new cluster**"))
-                        .dropWhile(line -> !line.startsWith("    "))
-                        .takeWhile(line -> line.startsWith("    "))
-                        .map(line -> line.replace("192.0.2.10", hosts.vip()))
-                        .toList();
+                new ManualPage("../README.md")
+                        .linesAfter("**A new cluster**").stream()
+                                .map(line -> line.replace("192.0.2.10", hosts.vip()))
+                                .toList();
         assertThat(commands.size() * ALL.size()).isBetween(1, 9);
         // The primary need not be the first.
         for (int id : List.of(2, 0, 1)) {
             for (String command : commands) {
                 sh(
                         id,
-                        "cd /checkout/itest/target/new-cluster; echo 'of all three' | {"
+                        "cd /checkout/itest/target/new-cluster; echo 'of all three' | { "
                                 + command
                                 + "; }");
             }
@@ -123,6 +128,11 @@ class NewClusterIT {
                         "CREATE USER app PASSWORD 'secret'; CREATE TABLE written (n int PRIMARY KEY) TABLESPACE fast; GRANT ALL ON written TO app")
                 .orThrow();
         write();
+    }
+
+    @Test
+    @Order(1)
+    void commandsOfTheReadmeMakeAPrimaryAndTwoStandbys() {
         assertThat(machines.get(1).run(STEP, "pgwatchdog", "doctor").output())
                 .containsPattern("\nreplication +ok")
                 .containsPattern("\nroles +ok")
@@ -259,6 +269,10 @@ class NewClusterIT {
     @Test
     @Order(6)
     void switchoverOfABusyPrimaryWithAHangingArchiveLeavesNoGap() {
+        if (primary() == 0) {
+            sh(2, "pgwatchdog database switchover --to 1");
+            awaitCluster(1);
+        }
         int old = primary();
         production.setArchiveHangs(old, true);
         production.makeBusy(old);
