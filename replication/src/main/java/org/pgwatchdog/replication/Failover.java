@@ -2,6 +2,7 @@ package org.pgwatchdog.replication;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,12 +72,13 @@ final class Failover {
 
     /// Takes one step after the other. If that brings no primary, it may be called again, and goes on.
     ///
-    /// @param limit no step begins later than this after the first look
+    /// @param limit counted from the first look; later it takes only the steps that [#isOwed] names
     /// @return about the new primary
     Reply run(Duration limit) {
         look();
         // A server that does not answer can make the first look alone take longer than the limit.
         long start = System.nanoTime();
+        Set<Class<?>> taken = new HashSet<>();
         while (cluster.mayFailOver()) {
             Succession.Step step =
                     succession.next(Pace.since(begun), cluster.view(), reports.values());
@@ -84,16 +86,23 @@ final class Failover {
                 return done(primary);
             }
             boolean hopeless = step instanceof Succession.Step.Attach && !mayAttach;
-            // Succession counts a CutOff as tried as soon as it has named it.
-            boolean late =
-                    Pace.since(start).compareTo(limit) > 0
-                            && !(step instanceof Succession.Step.CutOff);
+            boolean late = !isOwed(step, taken) && Pace.since(start).compareTo(limit) > 0;
             if (hopeless || late || Thread.currentThread().isInterrupted()) {
                 return Reply.failed(-1, "no standby is promoted: " + whyNotDone(step));
             }
+            taken.add(step.getClass());
             take(step);
         }
         return Reply.failed(-1, "no standby is promoted: this node is not the leader");
+    }
+
+    /// Whether a step is taken even after the time limit. [Succession] counts a CutOff as tried as soon as it has named it. And
+    /// if the CutOff of one standby used up the time of every attempt to fill a vacancy, no server would ever be promoted.
+    private boolean isOwed(Succession.Step step, Set<Class<?>> taken) {
+        return step instanceof Succession.Step.CutOff
+                || (mayAttach
+                        && !(step instanceof Succession.Step.Wait)
+                        && !taken.contains(step.getClass()));
     }
 
     /// @param next the step that there is no time or no permission for

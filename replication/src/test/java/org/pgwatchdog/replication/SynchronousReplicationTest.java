@@ -95,6 +95,25 @@ class SynchronousReplicationTest {
         }
     }
 
+    /// The attempt to stop one WAL receiver takes longer than one attempt to fill the vacancy may.
+    @Test
+    void primaryThatStartsAsAStandbyIsPromotedDuringAPauseAndDespiteASlowStandby()
+            throws Exception {
+        try (Trio trio = formed(SynchronousMode.ON)) {
+            trio.awaitRecord(0, 1, 2);
+            trio.sql(0, "INSERT INTO written VALUES (1)");
+            trio.slowToCutOff = 2;
+            trio.paused = true;
+
+            trio.stop(0, "fast");
+            trio.sh("touch d0/standby.signal");
+            trio.start(0);
+
+            trio.until("a primary", () -> trio.report(0).is(Report.State.PRIMARY));
+            assertThat(trio.rows(0)).isEqualTo("1");
+        }
+    }
+
     @Test
     void strictPrimaryWaitsAndTurningItOffRemovesTheSetting() throws Exception {
         try (Trio trio = formed(SynchronousMode.STRICT)) {

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.rules.ClusterRecord;
@@ -51,6 +52,9 @@ final class Trio implements AutoCloseable {
 
     /// Keeps the keepers from undoing what a test prepares.
     volatile boolean paused;
+
+    /// The backend whose node fails every CUT_OFF, after a delay.
+    volatile int slowToCutOff = -1;
 
     /// Why the watchdogs would not begin a failover.
     volatile Optional<String> obstacle = Optional.empty();
@@ -463,6 +467,10 @@ final class Trio implements AutoCloseable {
 
         @Override
         public Optional<Reply> send(Order order) {
+            if (order.kind() == Order.Kind.CUT_OFF && order.backend() == slowToCutOff) {
+                boolean _ = Waits.sleep(Duration.ofMillis(2500));
+                return Optional.of(Reply.failed(order.backend(), "no answer"));
+            }
             return Optional.ofNullable(nodes.get(order.kind().isForLeader() ? 0 : order.backend()))
                     .flatMap(node -> node.answer(order));
         }

@@ -1,8 +1,10 @@
 package org.pgwatchdog.simulator.replication;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -16,6 +18,7 @@ import org.pgwatchdog.replication.rules.Succession.Step;
 
 /// Takes the steps that the real [Succession] names, as `Failover` does.
 final class SimFailover {
+    private final Set<Class<?>> taken = new HashSet<>();
     private final World world;
     private final SimDaemon daemon;
     private final Succession succession;
@@ -67,6 +70,7 @@ final class SimFailover {
         this.limit = limit;
         until = Long.MAX_VALUE;
         end = then;
+        taken.clear();
         run();
     }
 
@@ -109,7 +113,11 @@ final class SimFailover {
                         daemon.host.view(),
                         reports.values().stream().map(world.mutant::forLeader).toList());
         world.log("leader " + daemon.host.id + ", for " + wish.lost() + ": " + step);
-        boolean late = world.now() > until && !(step instanceof Step.CutOff);
+        boolean isFirstOfItsKind = taken.add(step.getClass());
+        boolean isOwed =
+                step instanceof Step.CutOff
+                        || (mayAttach && !(step instanceof Step.Wait) && isFirstOfItsKind);
+        boolean late = world.now() > until && !isOwed;
         boolean givesUp = late || (step instanceof Step.Attach && !mayAttach);
         if (givesUp && !(step instanceof Step.Done)) {
             end.accept(step.toString());
