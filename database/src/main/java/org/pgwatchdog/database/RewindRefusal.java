@@ -21,6 +21,9 @@ public final class RewindRefusal extends IOException {
             Pattern.compile(
                     "could not (open|read|seek in) file \"[^\"]*\": (?!No such file|read )");
 
+    /// Recent releases of PostgreSQL put the name in quotation marks.
+    private static final Pattern NO_FULL_PAGES = Pattern.compile("full_page_writes\"? must be");
+
     private static final Pattern NO_CONNECTION_SLOT =
             Pattern.compile("too many clients|remaining connection slots");
 
@@ -48,7 +51,7 @@ public final class RewindRefusal extends IOException {
         if (printed.contains("wal_log_hints")) {
             return permanent(cause, "set wal_log_hints = on on all servers for future rewinds");
         }
-        if (printed.contains("full_page_writes must be")) {
+        if (NO_FULL_PAGES.matcher(printed).find()) {
             return permanent(cause, "set full_page_writes = on on all servers");
         }
         if (NO_CONNECTION_SLOT.matcher(printed).find()) {

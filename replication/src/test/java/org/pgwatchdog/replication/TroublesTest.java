@@ -106,7 +106,9 @@ class TroublesTest {
     @Test
     void wrongPasswordIsNamedAndCostsNoStream() throws Exception {
         try (Trio trio = new Trio().form()) {
-            trio.sql(0, "ALTER ROLE pgwatchdog PASSWORD 'another'");
+            trio.sql(
+                    0,
+                    "SET password_encryption = 'scram-sha-256'; ALTER ROLE pgwatchdog PASSWORD 'another'");
             trio.stop(1, "immediate");
 
             Trouble trouble = trio.awaitTrouble(1, Trouble.Code.LOGIN_REFUSED);
