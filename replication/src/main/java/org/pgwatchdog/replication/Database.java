@@ -289,7 +289,9 @@ final class Database implements AutoCloseable {
             // Its primary refuses connections. A restart would only delay the failover.
             boolean _ = write(Upstream.NONE);
             cutOffInFile = true;
-            return;
+            if (report().receiver().isCutOff()) {
+                return;
+            }
         }
         receiveFrom(Upstream.NONE);
         if (!Pace.until(CUT_OFF, () -> report().receiver().isCutOff())) {

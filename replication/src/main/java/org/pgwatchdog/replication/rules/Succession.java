@@ -284,6 +284,9 @@ public final class Succession {
         asked.clear();
         List<Report> settled = standbys.stream().filter(one -> hasFinalPosition(one, all)).toList();
         Step step = choose(elapsed, view, all, strays, settled);
+        if (step.equals(new Step.Attach(wish.lost())) && elapsed.compareTo(PATIENCE) < 0) {
+            return unreadyStandby(view, all, settled).orElse(step);
+        }
         if (!(step instanceof Step.Wait) || elapsed.compareTo(PATIENCE) < 0) {
             return step;
         }
@@ -301,6 +304,23 @@ public final class Succession {
                         all,
                         strays,
                         Stream.concat(settled.stream(), starting.stream()).toList());
+    }
+
+    /// A short wait for a standby is better than returning to the lost primary. PostgreSQL 12 needs a restart to stop its WAL
+    /// receiver, which until then can connect again to an old primary that has returned as a standby.
+    private Optional<Step> unreadyStandby(
+            ClusterView view, List<Report> all, List<Report> settled) {
+        return all.stream()
+                .filter(one -> one.is(State.STANDBY) || one.is(State.STARTING))
+                .filter(one -> !settled.contains(one))
+                .map(Report::backend)
+                .filter(id -> id != wish.lost() && view.isAttached(id))
+                .findFirst()
+                .map(id ->
+                        new Step.Wait(
+                                "backend "
+                                        + id
+                                        + " is still stopping its WAL receiver, or restarting"));
     }
 
     /// The cluster does not detach its only attached backend, because it has none to compare it with. If that backend is silent,

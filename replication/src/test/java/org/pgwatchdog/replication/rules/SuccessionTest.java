@@ -135,6 +135,17 @@ final class SuccessionTest {
     }
 
     @Test
+    void aStandbyThatHasReconnectedIsCutOffAgainBeforeTheLostPrimaryIsChosen() {
+        Report[] reports = {cutOff(0, 1, 95), streaming(1, 1, 95, 0)};
+        assertThat(next(reports)).isEqualTo(new Step.CutOff(List.of(1)));
+        assertWaits(next(reports), "backend 1 is still stopping its WAL receiver");
+        assertThat(next(reports)).isEqualTo(new Step.CutOff(List.of(1)));
+
+        elapsed = Succession.PATIENCE;
+        assertThat(next(reports)).isEqualTo(new Step.Attach(0));
+    }
+
+    @Test
     void theLostPrimaryMaySucceedItself() {
         view = view(-1);
         assertThat(next(cutOff(0, 1, 95), silent(1))).isEqualTo(new Step.Attach(0));
