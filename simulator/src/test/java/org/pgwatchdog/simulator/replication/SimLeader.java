@@ -105,7 +105,9 @@ final class SimLeader {
     }
 
     private boolean hasSettled(SortedMap<Integer, Report> reports) {
-        boolean byRecord = world.plan.synchronous() != SynchronousMode.OFF;
+        boolean byRecord =
+                world.plan.synchronous() != SynchronousMode.OFF
+                        && world.mutant != Mutant.RESUMES_A_PRIMARY_WITHOUT_THE_RECORD;
         boolean allHaveBooted =
                 byRecord
                         && daemon.lastPrimary.backend() < 0
