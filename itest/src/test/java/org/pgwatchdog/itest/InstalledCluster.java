@@ -1,0 +1,231 @@
+package org.pgwatchdog.itest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.Command;
+import org.pgwatchdog.itest.net.Layout;
+import org.pgwatchdog.itest.net.TestHosts;
+import org.pgwatchdog.itest.systemd.ManualPage;
+import org.pgwatchdog.itest.systemd.SystemdHost;
+
+/// Debian hosts `pg1`, `pg2` and so on, with systemd, on which a test installs the package and types the commands of the manual.
+/// Hosts are numbered from zero, as nodes and backends are. A test class that uses it must hold [PackageIT#BUILD_LOCK].
+final class InstalledCluster implements AutoCloseable {
+    /// The limit for one command, and for each condition.
+    static final Duration STEP = Duration.ofMinutes(3);
+
+    /// A directory that all hosts share, as they would share one over NFS.
+    static final String SHARED = "/srv/shared";
+
+    /// The answer to the question of `setup` for the cluster's key.
+    static final String KEY = "the key of all hosts of this cluster";
+
+    private static final Path PACKAGES = Path.of("target", "new-cluster");
+    private static final Pattern PRIMARY = Pattern.compile("\n(\\d) +pg.:5432 +up +primary");
+    private static boolean packageIsBuilt;
+
+    private final TestHosts network;
+    private final Path shared;
+    private final List<SystemdHost> machines = new ArrayList<>();
+
+    /// The host on which `pgwatchdog status` is run.
+    private int observer = 1;
+
+    /// The backends that [#awaitCluster] expects.
+    private List<Integer> backends = List.of(0, 1, 2);
+
+    /// Boots the hosts. They have the packages `postgresql` and `pgpool2`, and no database cluster of their own yet.
+    InstalledCluster(int count) throws IOException {
+        buildPackage();
+        shared = Files.createTempDirectory(Path.of("target"), "shared-");
+        Turn.takeDatabases();
+        network = TestHosts.create(Layout.SWITCH, count, 0);
+        try {
+            IntStream.range(0, count).forEach(id -> machines.add(boot(id)));
+        } catch (AssertionError | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /// With the property `itest.packaged`, the package that an earlier run has left is used.
+    private static synchronized void buildPackage() throws IOException {
+        if (!packageIsBuilt && !Boolean.getBoolean("itest.packaged")) {
+            Command.mustRun("rm", "-rf", PACKAGES.toString());
+            String output = Files.createDirectories(PACKAGES).toRealPath().toString();
+            List<String> build = List.of("../packaging/build", "--fast", "--output", output, "deb");
+            Command.run(Duration.ofMinutes(15), build).orThrow();
+            packageIsBuilt = true;
+        }
+    }
+
+    private SystemdHost boot(int id) {
+        SystemdHost machine = SystemdHost.boot(network.host(id));
+        String names =
+                IntStream.range(0, network.hosts().size())
+                        .mapToObj(host -> network.host(host).address() + " pg" + (host + 1) + "\n")
+                        .collect(Collectors.joining());
+        machine.write("/etc/hosts", "127.0.0.1 localhost\n" + names);
+        String mount =
+                "mkdir -p %1$s; mount --bind /checkout/itest/%2$s %1$s; chown postgres: %1$s";
+        machine.run("sh", "-ec", mount.formatted(SHARED, shared)).orThrow();
+        return machine;
+    }
+
+    /// Creates and starts an empty database cluster, as Debian's package does.
+    void createDatabase(int id) {
+        sh(
+                id,
+                "pg_dropcluster 15 main || :; pg_createcluster 15 main -- --no-sync;"
+                        + " systemctl daemon-reload; systemctl start postgresql");
+    }
+
+    /// Types the README's commands for a new cluster on these hosts, in this order.
+    void followReadme(List<Integer> hosts) {
+        hosts.forEach(id -> type(id, "../README.md", "**A new cluster**"));
+    }
+
+    /// The README's cluster on the first three hosts, with backend 0 as the primary.
+    void createAsInTheReadme() {
+        backends.forEach(this::createDatabase);
+        followReadme(backends);
+        awaitCluster(0);
+    }
+
+    /// Types the first block of commands that follows these words on a page of the manual, as root, in the directory that
+    /// has the package. Every command must succeed.
+    ///
+    /// @return what the commands have printed
+    String type(int id, String page, String words) {
+        return type(id, new ManualPage(page).blockAfter(words));
+    }
+
+    /// The same for commands that the test has adapted.
+    String type(int id, String commands) {
+        String script =
+                "exec 2>&1; cd /checkout/itest/%s; yes '%s' | {\n%s\n}"
+                        .formatted(PACKAGES, KEY, commands.replace("192.0.2.10", network.vip()));
+        Command typed = machine(id).run(STEP, "bash", "-ec", script);
+        System.out.printf("itest: pg%d# %s%n%s", id + 1, commands.strip() + "\n", typed.output());
+        return typed.orThrow().output();
+    }
+
+    /// Runs a script as root, which must succeed, and returns its standard output.
+    String sh(int id, String script) {
+        return machine(id).run(STEP, "sh", "-ec", script).orThrow().output();
+    }
+
+    /// Runs a statement at the PostgreSQL server of a host.
+    String sql(int id, String statement) {
+        return machine(id).runAs("postgres", "psql", "-XAtc", statement).orThrow().output().strip();
+    }
+
+    TestHosts network() {
+        return network;
+    }
+
+    SystemdHost machine(int id) {
+        return machines.get(id);
+    }
+
+    List<SystemdHost> machines() {
+        return List.copyOf(machines);
+    }
+
+    List<Integer> backends() {
+        return backends;
+    }
+
+    /// Names the backends that the cluster has from now on, and the host that is asked for the status.
+    void expect(List<Integer> expected, int observingHost) {
+        backends = List.copyOf(expected);
+        observer = observingHost;
+    }
+
+    String status() {
+        return machine(observer).run("pgwatchdog", "status").output();
+    }
+
+    int primary() {
+        String status = status();
+        Matcher line = PRIMARY.matcher(status);
+        assertThat(line.find()).as(status).isTrue();
+        return Integer.parseInt(line.group(1));
+    }
+
+    /// Waits until this backend is the primary, and all others are attached and stream from it.
+    void awaitCluster(int primary) {
+        String standby = "standby +\\d+ +follows " + primary + " [^\n]*pgwatchdog_";
+        awaitStatus(status ->
+                backends.stream()
+                        .map(id ->
+                                "(?s).*\n%d +pg.:5432 +up +%s.*"
+                                        .formatted(
+                                                id,
+                                                id == primary
+                                                        ? "primary +\\d+ +writes"
+                                                        : standby + id))
+                        .allMatch(status::matches));
+    }
+
+    /// Waits until another backend than this one is the primary.
+    void awaitSuccessorOf(int old) {
+        awaitStatus(status -> status.matches("(?s).*\n[^" + old + "] +pg.:5432 +up +primary .*"));
+    }
+
+    void awaitStatus(Predicate<String> condition) {
+        Await.until(
+                "the status",
+                STEP,
+                () -> Optional.of(status()).filter(condition.negate()).map(text -> text + logs()));
+    }
+
+    /// Waits until `doctor` has neither a warning nor a failure on the host of any backend.
+    void awaitCleanDoctor() {
+        for (int id : backends) {
+            Await.until(
+                    "a clean doctor on pg" + (id + 1),
+                    Duration.ofSeconds(90),
+                    () ->
+                            Optional.of(machine(id).run(STEP, "pgwatchdog", "doctor"))
+                                    .filter(doctor -> !isClean(doctor))
+                                    .map(doctor -> doctor.output() + doctor.errors()));
+        }
+    }
+
+    private static boolean isClean(Command doctor) {
+        return doctor.succeeded()
+                && doctor.output()
+                        .lines()
+                        .noneMatch(line -> line.matches("(?i)\\S+ +(warn|fail).*"));
+    }
+
+    /// The latest log lines of pgwatchdog on all hosts.
+    String logs() {
+        return machines.stream()
+                .map(one ->
+                        one.run("journalctl", "-o", "cat", "-n", "40", "-u", "pgwatchdog").output())
+                .collect(Collectors.joining("\n---\n", "\n", ""));
+    }
+
+    @Override
+    public void close() {
+        machines.forEach(SystemdHost::close);
+        network.close();
+        Command.mustRun("rm", "-rf", shared.toString());
+        Turn.giveDatabasesBack();
+    }
+}
