@@ -175,6 +175,7 @@ public final class Daemon {
                         this::isMistakenPromotion,
                         this::mayResume);
         bridge.onPrimarySilent(databases::primarySilent);
+        bridge.replication().ifPresent(managed -> managed.maintenance().governs(databases));
         this.stack = stackFor(options, controlHandler);
         this.watches =
                 new Watches(

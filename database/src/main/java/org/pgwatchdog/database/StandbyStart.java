@@ -36,13 +36,14 @@ public final class StandbyStart {
     private StandbyStart() {}
 
     /// Records whether a pgwatchdog on this host will compare and release former primaries (`manage_replication`). If none
-    /// will, they must not be isolated.
+    /// will, they must not be isolated, and maintenance mode ends.
     public static void setManaged(Path stateDirectory, boolean managed) {
         try {
             if (managed) {
                 Disk.note(stateDirectory.resolve(MARKER), "");
             } else {
                 Files.deleteIfExists(stateDirectory.resolve(MARKER));
+                new MaintenanceMarker(stateDirectory).set(false);
             }
         } catch (IOException e) {
             LOG.warn("cannot record in state_dir whether manage_replication is on", e);

@@ -131,6 +131,10 @@ choose_role() {
         echo "pg_rewind has not finished in $data, so PostgreSQL must not start; see pgwatchdog status"
         exit 1
     fi
+    if [ -e "$state/maintenance" ]; then
+        echo "pgwatchdog is in maintenance mode: PostgreSQL starts as it is configured"
+        exit 0
+    fi
     version=$(cat "$data/PG_VERSION") || exit 0
     if [ "${version%%.*}" -lt 12 ] || [ -e "$data/standby.signal" ] || [ -e "$data/recovery.signal" ]; then
         return 0

@@ -16,6 +16,11 @@ public interface Cluster {
     /// Whether this node may carry out a failover now: it leads, or the leader is a native, which only runs commands.
     boolean mayFailOver();
 
+    /// Whether this node is in maintenance mode, in which it leaves the servers to the operator. Returns at once.
+    default boolean isInMaintenance() {
+        return false;
+    }
+
     /// Whether a pgwatchdog belongs on the host of this backend, running or not.
     boolean hasDaemon(int backend);
 

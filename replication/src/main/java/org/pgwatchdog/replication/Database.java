@@ -189,7 +189,13 @@ final class Database implements AutoCloseable {
                             promoter.promote(order.other());
                             cutOffInFile = false;
                         });
-                case REJOIN, COPY, REPLACE_PRIMARY, SWITCH_OVER, LEAVE ->
+                case REJOIN,
+                        COPY,
+                        REPLACE_PRIMARY,
+                        SWITCH_OVER,
+                        LEAVE,
+                        BEGIN_MAINTENANCE,
+                        END_MAINTENANCE ->
                         throw StepFailure.of(
                                 "no pgwatchdog on the host of backend "
                                         + member.backend()

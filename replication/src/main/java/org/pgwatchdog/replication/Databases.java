@@ -16,6 +16,7 @@ import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Forecast;
+import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Rehearsal;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Upkeep;
@@ -127,6 +128,9 @@ final class Databases implements AutoCloseable {
     Forecast forecast(Collection<Report> reports, boolean hostLost) {
         Forecast forecast =
                 Rehearsal.forecast(plan.names(), limits, cluster.view(), reports, records.local());
+        if (cluster.isInMaintenance()) {
+            return forecast.blockedBy(MaintenanceMode.OBSTACLE);
+        }
         return forecast.primary() < 0
                 ? forecast
                 : cluster.failoverObstacle(forecast.primary(), hostLost)
@@ -171,6 +175,9 @@ final class Databases implements AutoCloseable {
         if (database == null || keeper == null) {
             return Reply.failed(
                     order.backend(), "backend " + order.backend() + " is not configured");
+        }
+        if (order.kind().isOfFailover() && cluster.isInMaintenance()) {
+            return Reply.failed(order.backend(), MaintenanceMode.OBSTACLE);
         }
         boolean isOperators =
                 order.kind() == Order.Kind.REJOIN

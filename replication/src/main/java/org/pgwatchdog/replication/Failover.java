@@ -14,6 +14,7 @@ import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.FailoverLimits;
+import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
 
@@ -85,7 +86,9 @@ final class Failover {
             if (step instanceof Succession.Step.Done(int primary)) {
                 return done(primary);
             }
-            boolean hopeless = step instanceof Succession.Step.Attach && !mayAttach;
+            boolean hopeless =
+                    (step instanceof Succession.Step.Attach && !mayAttach)
+                            || step.equals(new Succession.Step.Wait(MaintenanceMode.OBSTACLE));
             boolean late = !isOwed(step, taken) && Pace.since(start).compareTo(limit) > 0;
             if (hopeless || late || Thread.currentThread().isInterrupted()) {
                 return Reply.failed(-1, "no standby is promoted: " + whyNotDone(step));
@@ -198,6 +201,7 @@ final class Failover {
     private void look() {
         record = databases.records().read();
         succession.recordIs(record);
+        succession.maintenanceIs(cluster.isInMaintenance());
         ClusterView view = cluster.view();
         // Only its own host knows how much WAL the lost primary has.
         boolean told = cluster.isHostAlive(wish.lost());

@@ -8,6 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
@@ -108,6 +109,9 @@ final class Keeper implements AutoCloseable {
         boolean stillBusy = busy;
         Report report =
                 reply.report().trouble().isNone() ? reply.report().with(trouble) : reply.report();
+        if (cluster.isInMaintenance() && database.local().isPresent()) {
+            report = report.with(report.details().with(Flag.MAINTENANCE));
+        }
         return new Reply(
                 reply.failure(),
                 reply.text(),
@@ -154,6 +158,8 @@ final class Keeper implements AutoCloseable {
         if (view.inTouch() && !view.isAttached(backend) && own.streamsFrom(view.primary())) {
             upkeep.recordIs(recordForAttachment());
         }
+        boolean maintenance = cluster.isInMaintenance();
+        upkeep.maintenanceIs(maintenance);
         Upkeep.Step step =
                 upkeep.next(Pace.since(started), view, own, source.report(), source.history());
         publish();
@@ -161,15 +167,17 @@ final class Keeper implements AutoCloseable {
         if (view.inTouch() && own.streamsFrom(view.primary())) {
             backlog.ifPresent(it -> it.advance(own.timeline()));
         }
-        repairs.removeStartOverrides(own, source.history());
+        if (!maintenance || own.streamsFrom(view.primary())) {
+            repairs.removeStartOverrides(own, source.history());
+        }
         Object seen = List.of(view, own.state(), own.receiver().source());
         if (!seen.equals(lastSeen)) {
             lastSeen = seen;
             changedAt = System.nanoTime();
         }
-        if (step == Upkeep.Step.REST) {
+        if (step == Upkeep.Step.REST && !maintenance) {
             tidySlots(view, own);
-        } else if (!closed) {
+        } else if (step != Upkeep.Step.REST && !closed) {
             take(step, new Repairs.Basis(own, source.report(), source.history(), failoverOrders));
         }
     }

@@ -8,7 +8,7 @@ import java.util.Objects;
 /// @param backend the database that it is about; negative if none
 /// @param other a second backend, as its kind says; negative if none
 /// @param slot for [Kind#DROP_SLOT]
-/// @param forced for [Kind#REPLACE_PRIMARY]
+/// @param forced for [Kind#REPLACE_PRIMARY], and for maintenance mode
 public record Order(Kind kind, int backend, int other, String slot, boolean forced) {
     /// What is asked for. Their names are in packets: they stay.
     public enum Kind {
@@ -42,7 +42,11 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         SWITCH_OVER(240),
         /// To the leader: take this backend out of service, because its host is about to shut down. An operator's order names
         /// no backend, and stands for all backends of the host on which it is given.
-        LEAVE(240);
+        LEAVE(240),
+        /// Turn maintenance mode on. An operator's order applies to all nodes, and a node's order to its receiver.
+        BEGIN_MAINTENANCE(60),
+        /// Turn maintenance mode off, in the same way.
+        END_MAINTENANCE(60);
 
         private final int seconds;
 
@@ -58,6 +62,11 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         /// Whether it is a step of a failover, which only the leader may order.
         public boolean isOfFailover() {
             return compareTo(DEMOTE) >= 0 && compareTo(FOLLOW) <= 0;
+        }
+
+        /// Whether it turns maintenance mode on or off.
+        public boolean isOfMaintenance() {
+            return this == BEGIN_MAINTENANCE || this == END_MAINTENANCE;
         }
 
         /// Whether the leader carries it out, not the node beside a database.

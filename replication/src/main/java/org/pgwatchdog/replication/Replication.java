@@ -17,6 +17,7 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Forecast;
+import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
 import org.pgwatchdog.replication.rules.SynchronousMode;
@@ -263,7 +264,7 @@ public final class Replication implements AutoCloseable {
             filling = null;
             pause = view.inTouch() ? WATCH : WATCH_CLOSELY;
         } else if (hasSettled()) {
-            fillVacancy();
+            fillVacancy(view);
         } else {
             pause = WATCH_CLOSELY;
         }
@@ -318,7 +319,7 @@ public final class Replication implements AutoCloseable {
                         && view.attached().size() == 1
                         && databases.records().local().isInUse();
         return (primary == Report.State.STANDBY || isLostAlone)
-                && (!view.paused() || promotesByRecord());
+                && (!view.paused() || promotesByRecord() || cluster.isInMaintenance());
     }
 
     private boolean hasSettled() {
@@ -328,8 +329,9 @@ public final class Replication implements AutoCloseable {
             states = now;
             statesSince = System.nanoTime();
         }
-        // A failover that goes on has no rival. Neither has one while a host is missing, because
-        // fencing then resumes no primary.
+        // The wait is for a server that is still starting, or for a failover that is about to
+        // begin. Neither can be
+        // expected from a host that is missing.
         boolean hostIsMissing =
                 databases.records().local().isInUse()
                         && reports.stream()
@@ -348,10 +350,10 @@ public final class Replication implements AutoCloseable {
                 || Pace.since(statesSince).compareTo(patience) >= 0;
     }
 
-    private void fillVacancy() {
+    private void fillVacancy(ClusterView view) {
         String before = vacancy;
         Failover failover =
-                filling == null ? failover(lost, formerPrimary(), false, true) : filling;
+                filling == null ? failover(lost, formerPrimary(view), false, true) : filling;
         Reply reply = run(failover, lost, WATCH);
         filling = reply.succeeded() ? null : failover;
         if (reply.succeeded() || !vacancy.equals(before)) {
@@ -362,9 +364,17 @@ public final class Replication implements AutoCloseable {
     }
 
     /// The server that keeps its role if it can; negative if there is none.
-    private int formerPrimary() {
-        int named = cluster.view().primary();
+    private int formerPrimary(ClusterView view) {
+        int named = view.primary();
         return named >= 0 || lost >= 0 ? named : databases.records().local().primary();
+    }
+
+    /// Why the end of maintenance mode would change the primary, which the operator may not expect; empty if it would not.
+    public Optional<String> whyMaintenanceMustLast() {
+        Collection<Report> reports = databases.lookAtAll().values();
+        return cluster.isInMaintenance() || MaintenanceMode.isReported(reports)
+                ? MaintenanceMode.objectionToEnding(reports)
+                : Optional.empty();
     }
 
     /// Why this leader has promoted no standby, though there is no primary; empty if there is no such thing.

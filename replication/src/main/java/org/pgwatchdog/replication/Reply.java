@@ -55,7 +55,8 @@ public record Reply(
         return new Reply(Trouble.NONE, "", report, WalHistory.NONE, 0, false);
     }
 
-    static Reply done(int backend, String text) {
+    /// An order that was carried out.
+    public static Reply done(int backend, String text) {
         return new Reply(Trouble.NONE, text, Report.unknown(backend), WalHistory.NONE, 0, false);
     }
 

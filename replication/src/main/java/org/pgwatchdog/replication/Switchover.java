@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Fitness;
+import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
@@ -23,6 +24,9 @@ record Switchover(Databases databases, Cluster cluster) {
     Reply run(int wanted, boolean oldReturns) throws StepFailure {
         ClusterView view = cluster.view();
         SortedMap<Integer, Report> reports = databases.lookAtAll();
+        if (cluster.isInMaintenance() || MaintenanceMode.isReported(reports.values())) {
+            throw StepFailure.of(MaintenanceMode.OBSTACLE);
+        }
         Report primary = reports.get(view.primary());
         if (primary == null || !primary.is(Report.State.PRIMARY)) {
             throw StepFailure.of(

@@ -53,6 +53,9 @@ final class Trio implements AutoCloseable {
     /// Keeps the keepers from undoing what a test prepares.
     volatile boolean paused;
 
+    /// Whether all nodes are in maintenance mode.
+    volatile boolean maintenance;
+
     /// The backend whose node fails every CUT_OFF, after a delay.
     volatile int slowToCutOff = -1;
 
@@ -448,6 +451,11 @@ final class Trio implements AutoCloseable {
         @Override
         public boolean leads() {
             return id == 0;
+        }
+
+        @Override
+        public boolean isInMaintenance() {
+            return maintenance;
         }
 
         @Override

@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.bridge;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +26,10 @@ import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PrimaryRole;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.loop.Driver;
+import org.pgwatchdog.daemon.replication.Maintenance;
 import org.pgwatchdog.daemon.service.FenceDropIn;
 import org.pgwatchdog.daemon.wiring.VipGuards;
+import org.pgwatchdog.database.MaintenanceMarker;
 import org.pgwatchdog.database.Outcome;
 import org.pgwatchdog.database.PrimaryFence;
 import org.pgwatchdog.database.Timeline;
@@ -38,7 +41,7 @@ import org.slf4j.LoggerFactory;
 /// Connects the core with the PostgreSQL servers of this host (`primary_fencing`): hands on its permits, has servers ended, and
 /// reports which ones run as primaries. Thread-safe; the methods that the core calls never wait.
 public final class FencedDatabases
-        implements Driver.Databases, PrimaryFence.Listener, AutoCloseable {
+        implements Driver.Databases, PrimaryFence.Listener, Maintenance.Fencing, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FencedDatabases.class);
 
     /// The time limit for listing a server's WAL directory.
@@ -55,7 +58,8 @@ public final class FencedDatabases
     private final Consumer<Event> core;
     private final IntConsumer died;
     private final IntPredicate mayResume;
-    private final CountDownLatch looked = new CountDownLatch(1);
+    private volatile CountDownLatch looked = new CountDownLatch(1);
+    private volatile CountDownLatch permitted = new CountDownLatch(1);
     private final SortedMap<Integer, Integer> ended = new TreeMap<>();
 
     /// Those that this node is ending itself.
@@ -75,6 +79,11 @@ public final class FencedDatabases
     private MonotonicTime until = MonotonicTime.ZERO;
     private MonotonicTime disconnectFrom = MonotonicTime.ZERO;
     private @Nullable PrimaryFence fence;
+
+    /// Whether fencing is suspended for maintenance mode.
+    private boolean suspended;
+
+    private Optional<Path> stateDirectory = Optional.empty();
     private Optional<ServiceGuard> guard = Optional.empty();
 
     /// @param servers the servers to fence; none: this class does nothing
@@ -100,14 +109,25 @@ public final class FencedDatabases
 
     /// Begins to fence. Call it before the core starts, and [#report] right after.
     ///
-    /// @param stateDirectory where the fence keeps what must outlive this process
-    public void start(Path stateDirectory) {
+    /// @param directory where the fence keeps what must outlive this process
+    public void start(Path directory) {
         if (servers.isEmpty()) {
             return;
         }
-        restoreMistakes(stateDirectory);
+        restoreMistakes(directory);
+        boolean maintenance = new MaintenanceMarker(directory).exists();
+        synchronized (this) {
+            stateDirectory = Optional.of(directory);
+            suspended = maintenance;
+        }
+        if (!maintenance) {
+            startFence(directory);
+        }
+    }
+
+    private void startFence(Path directory) {
         try {
-            PrimaryFence started = PrimaryFence.start(servers, stateDirectory, this);
+            PrimaryFence started = PrimaryFence.start(servers, directory, this);
             synchronized (this) {
                 fence = started;
                 guard = startGuard(started);
@@ -125,11 +145,69 @@ public final class FencedDatabases
         }
     }
 
-    private void restoreMistakes(Path stateDirectory) {
+    /// Afterwards the core is told that this node guards no database, so the leader neither grants permits nor waits for them.
+    @Override
+    public void suspendFencing() throws IOException {
+        PrimaryFence last;
+        Optional<ServiceGuard> itsGuard;
+        synchronized (this) {
+            last = fence;
+            itsGuard = guard;
+            if (last == null) {
+                return;
+            }
+            if (!ending.isEmpty() || (!primaries.isEmpty() && !mayAllWrite())) {
+                throw new IOException(
+                        "a primary on this host has no permit to accept writes, and may have been replaced. Wait until the cluster has a quorum and a primary, or stop that server");
+            }
+            last.permitAlways(servers.stream().map(PrimaryFence.Server::backend).toList());
+            fence = null;
+            guard = Optional.empty();
+            suspended = true;
+        }
+        last.close();
+        itsGuard.ifPresent(ServiceGuard::close);
+        synchronized (reporting) {
+            core.accept(new Event.DatabasesGuarded(List.of(), List.of(), List.of()));
+        }
+    }
+
+    @Override
+    public void resumeFencing() {
+        Path directory;
+        synchronized (this) {
+            if (!suspended) {
+                return;
+            }
+            suspended = false;
+            directory = stateDirectory.orElseThrow();
+            primaries = new TreeSet<>();
+            ended.clear();
+            // The core repeats a permit only if it has an end.
+            until = until.isNever() ? until : MonotonicTime.ZERO;
+            looked = new CountDownLatch(1);
+            permitted = new CountDownLatch(until.isNever() ? 0 : 1);
+        }
+        startFence(directory);
+        synchronized (this) {
+            if (until.isNever()) {
+                apply();
+            }
+        }
+        report();
+        try {
+            if (!permitted.await(FIRST_LOOK_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("fencing has resumed, but this host has no permit yet");
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void restoreMistakes(Path directory) {
         var found =
                 new MistakeMarkers(
-                        stateDirectory,
-                        servers.stream().map(PrimaryFence.Server::backend).toList());
+                        directory, servers.stream().map(PrimaryFence.Server::backend).toList());
         synchronized (reporting) {
             markers = Optional.of(found);
         }
@@ -271,6 +349,7 @@ public final class FencedDatabases
         allowed = backends;
         until = end;
         apply();
+        permitted.countDown();
         for (int id : backends) {
             if (primaries.contains(id) && unpermitted.permitted(id)) {
                 Task.run("report-primary", this::report);
@@ -410,10 +489,13 @@ public final class FencedDatabases
     /// Lets the databases go on without this process, if they may accept writes now. Call it only if nobody will take over.
     public synchronized void release() {
         PrimaryFence now = fence;
-        boolean valid = until.isNever() || clock.get().isBefore(until);
-        if (now != null && valid && allowed.containsAll(primaries)) {
+        if (now != null && mayAllWrite()) {
             now.permitAlways(allowed);
         }
+    }
+
+    private boolean mayAllWrite() {
+        return (until.isNever() || clock.get().isBefore(until)) && allowed.containsAll(primaries);
     }
 
     @Override

@@ -88,11 +88,21 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
                                                     + " does not know node "
                                                     + peer
                                                     + " as its leader"))
-                            : replication.answer(order);
+                            : answer(order);
         } catch (JsonParseException | IllegalArgumentException e) {
             reply = Optional.of(Reply.failed(-1, String.valueOf(e.getMessage())));
         }
         return reply.map(one -> OrderJson.bytes(OrderJson.of(one))).orElse(NOT_HERE);
+    }
+
+    private Optional<Reply> answer(Order order) {
+        return order.kind().isOfMaintenance()
+                ? Optional.of(maintenance().setHere(order.kind() == Order.Kind.BEGIN_MAINTENANCE))
+                : replication.answer(order);
+    }
+
+    public Maintenance maintenance() {
+        return cluster.maintenance();
     }
 
     /// Whether pgwatchdog has just told this server of its own host to become the primary. Returns at once.
@@ -121,7 +131,14 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
 
     /// Carries out an operator's order. Blocks.
     public Reply carryOut(Order order) {
-        return replication.carryOut(order);
+        if (!order.kind().isOfMaintenance()) {
+            return replication.carryOut(order);
+        }
+        boolean begins = order.kind() == Order.Kind.BEGIN_MAINTENANCE;
+        Optional<String> obstacle =
+                begins || order.forced() ? Optional.empty() : replication.whyMaintenanceMustLast();
+        return obstacle.map(why -> Reply.failed(-1, why))
+                .orElseGet(() -> maintenance().setEverywhere(begins, order.forced()));
     }
 
     /// The databases for a status. Blocks for half a second at most.

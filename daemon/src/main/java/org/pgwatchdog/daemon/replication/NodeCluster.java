@@ -1,6 +1,7 @@
 package org.pgwatchdog.daemon.replication;
 
 import com.google.gson.JsonParseException;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.pgwatchdog.bridge.access.ClientHold;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.engine.BridgeEvent;
@@ -30,6 +32,7 @@ import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.core.model.WitnessStanding;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.placement.BackendHosts;
+import org.pgwatchdog.database.MaintenanceMarker;
 import org.pgwatchdog.replication.Cluster;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.RecordMember;
@@ -58,6 +61,7 @@ final class NodeCluster implements Cluster {
     private final PoolBridge bridge;
     private final ClientHold clients;
     private final ClusterObstacles obstacles;
+    private final Maintenance maintenance;
     private final Map<Integer, Beside> beside = new ConcurrentHashMap<>();
 
     private record Beside(Set<NodeId> nodes, long at) {}
@@ -72,6 +76,8 @@ final class NodeCluster implements Cluster {
         this.settings = settings;
         this.node = node;
         this.bridge = bridge;
+        this.maintenance =
+                new Maintenance(new MaintenanceMarker(settings.control().stateDirectory()), this);
     }
 
     /// The cluster, if this node has a leader with a quorum, which knows the state of the backends.
@@ -156,7 +162,7 @@ final class NodeCluster implements Cluster {
     }
 
     /// The nodes on the host of this backend. Only the first call waits for a name server.
-    private Set<NodeId> nodesBeside(int backend) {
+    Set<NodeId> nodesBeside(int backend) {
         if (backend < 0 || backend >= settings.bridge().backends().size()) {
             return Set.of();
         }
@@ -196,35 +202,82 @@ final class NodeCluster implements Cluster {
                 continue;
             }
             try {
-                byte[] reply =
-                        node.peers()
-                                .order(
-                                        id,
-                                        OrderJson.bytes(OrderJson.of(order)),
-                                        order.kind().limit())
-                                .get();
-                if (reply.length > 0) {
-                    return Optional.of(OrderJson.reply(OrderJson.json(reply)));
+                Optional<Reply> reply = exchange(id, order);
+                if (reply.isPresent()) {
+                    return reply;
                 }
-            } catch (ExecutionException e) {
-                if (!(e.getCause() instanceof ConnectException)) {
-                    unanswered =
-                            Optional.of(
-                                    Reply.failed(
-                                            order.backend(), "node " + id + " does not answer"));
-                }
-            } catch (JsonParseException | IllegalArgumentException _) {
+            } catch (ConnectException _) {
+                // The caller reaches the database by SQL instead.
+            } catch (IOException e) {
                 unanswered =
-                        Optional.of(
-                                Reply.failed(
-                                        order.backend(),
-                                        "the reply of node " + id + " is not understood"));
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                return Optional.of(Reply.failed(order.backend(), "this node is ending"));
+                        Optional.of(Reply.failed(order.backend(), String.valueOf(e.getMessage())));
             }
         }
         return unanswered;
+    }
+
+    /// Sends an order to one other node.
+    ///
+    /// @return empty if that node is not responsible for it
+    Optional<Reply> ask(NodeId id, Order order) {
+        try {
+            return exchange(id, order);
+        } catch (IOException e) {
+            return Optional.of(Reply.failed(order.backend(), String.valueOf(e.getMessage())));
+        }
+    }
+
+    private Optional<Reply> exchange(NodeId id, Order order) throws IOException {
+        try {
+            byte[] reply =
+                    node.peers()
+                            .order(id, OrderJson.bytes(OrderJson.of(order)), order.kind().limit())
+                            .get();
+            return reply.length == 0
+                    ? Optional.empty()
+                    : Optional.of(OrderJson.reply(OrderJson.json(reply)));
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof ConnectException unconnected) {
+                throw unconnected;
+            }
+            throw new IOException("node " + id + " does not answer", e);
+        } catch (JsonParseException | IllegalArgumentException e) {
+            throw new IOException("the reply of node " + id + " is not understood", e);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return Optional.of(Reply.failed(order.backend(), "this node is stopping"));
+        }
+    }
+
+    /// All configured nodes, including this one.
+    List<NodeId> nodes() {
+        return Stream.concat(
+                        Stream.of(settings.cluster().localId()),
+                        settings.cluster().remotes().stream().map(one -> one.id()))
+                .toList();
+    }
+
+    boolean isLocal(NodeId id) {
+        return id.equals(settings.cluster().localId());
+    }
+
+    /// Whether this node can send orders to that one now.
+    boolean isReachable(NodeId id) {
+        return isLocal(id)
+                || snapshot()
+                        .flatMap(now -> now.node(id.value()))
+                        .filter(one ->
+                                one.reachable() && one.kind() == NodeSnapshot.Kind.PGWATCHDOG)
+                        .isPresent();
+    }
+
+    Maintenance maintenance() {
+        return maintenance;
+    }
+
+    @Override
+    public boolean isInMaintenance() {
+        return maintenance.isOn();
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.Set;
 import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.replication.rules.Forecast;
+import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -40,6 +41,13 @@ public record ReplicationStatus(
     /// A status without a forecast.
     public ReplicationStatus(List<Report> reports, Optional<String> vacancy) {
         this(reports, vacancy, Optional.empty());
+    }
+
+    /// Whether this node or the node of any backend is in maintenance mode.
+    public boolean isInMaintenance() {
+        return MaintenanceMode.isReported(reports)
+                || forecast.filter(it -> it.obstacle().equals(MaintenanceMode.OBSTACLE))
+                        .isPresent();
     }
 
     public Optional<Report> of(int backend) {

@@ -51,7 +51,7 @@ public final class WithoutDaemon implements Cluster, AutoCloseable {
             return Reply.failed(
                     -1, "a switchover needs the running pgwatchdog, with manage_replication = on");
         }
-        if (order.kind() == Order.Kind.LEAVE) {
+        if (order.kind() == Order.Kind.LEAVE || order.kind().isOfMaintenance()) {
             return Reply.failed(
                     -1, "this command needs the running pgwatchdog, with manage_replication = on");
         }

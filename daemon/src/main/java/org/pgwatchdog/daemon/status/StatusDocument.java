@@ -95,6 +95,7 @@ public record StatusDocument(
                 .put("zone", vip.reach().zone().map(ReachReport.Zone::toJson))
                 .put("outside", vip.reach().outside().map(ReachReport.Outside::toJson))
                 .put("paused", cluster.paused())
+                .put("maintenance", backends.replication().isInMaintenance())
                 .put("nodes", cluster.nodes().stream().map(this::nodeJson).toList())
                 .putIfPresent("legacy", cluster.legacy().map(LegacyText::of))
                 .put(

@@ -56,6 +56,7 @@ function problems(s) {
     if (listed?.code !== w.code || listed.cause !== w.cause) add("warn", [`PostgreSQL ${w.backend}: `, word(w.cause)], w.remedy);
   }
   if (s.paused) add("warn", ["Paused: no elections, and the address does not move"], "pgwatchdog resume");
+  if (s.maintenance) add("warn", ["Maintenance mode: PostgreSQL is neither failed over nor fenced"], "pgwatchdog maintenance off");
   return found;
 }
 

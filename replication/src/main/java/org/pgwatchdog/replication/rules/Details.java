@@ -61,6 +61,8 @@ public record Details(
         /// The checkpointer is not waiting, so it may not have processed the last reload. Commits begin to wait for a
         /// synchronous standby only when it has.
         CHECKPOINTER_BUSY,
+        /// Its node is in maintenance mode, and does not fence it.
+        MAINTENANCE,
         /// A flag of a later release.
         UNKNOWN
     }

@@ -49,6 +49,7 @@ public final class Succession {
     private boolean planned;
     private boolean unfenced;
     private boolean catchUpFailed;
+    private boolean maintenance;
 
     /// The standbys that have answered. How each looked at first is not the work of this failover.
     private final Set<Integer> seen = new TreeSet<>();
@@ -128,6 +129,11 @@ public final class Succession {
         unfenced = wish.lost() >= 0;
     }
 
+    /// Sets whether this node is in maintenance mode. The reports tell that of the other nodes.
+    public void maintenanceIs(boolean on) {
+        maintenance = on;
+    }
+
     /// The last [Step.CatchUp] has failed.
     public void catchUpFailed() {
         catchUpFailed = true;
@@ -154,6 +160,10 @@ public final class Succession {
     /// @param elapsed since the first call
     /// @param reports one for each backend
     public Step next(Duration elapsed, ClusterView view, Collection<Report> reports) {
+        if (maintenance || MaintenanceMode.isReported(reports)) {
+            int last = record.isInUse() ? record.primary() : wish.lastPrimary().backend();
+            return MaintenanceMode.insteadOfFailover(view, reports, last);
+        }
         Optional<String> systemId = systemId(reports);
         if (systemId.isEmpty()) {
             return new Step.Wait("the backends that answer are not copies of one database");

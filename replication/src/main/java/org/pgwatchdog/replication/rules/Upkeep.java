@@ -68,6 +68,7 @@ public final class Upkeep {
     private Duration stateSince = Duration.ZERO;
     private Duration movedAt = Duration.ZERO;
     private boolean streamed;
+    private boolean maintenance;
     private int primary = -1;
     private Report last;
 
@@ -157,6 +158,11 @@ public final class Upkeep {
         attachment.recordIs(current);
     }
 
+    /// Sets whether the node is in maintenance mode.
+    public void maintenanceIs(boolean on) {
+        maintenance = on;
+    }
+
     /// Whether [#next] needs the primary's report. Once of each primary, then not while all is well, so that this costs the primary nothing.
     public boolean needsPrimary(ClusterView view, Report own) {
         boolean well =
@@ -200,6 +206,9 @@ public final class Upkeep {
                                 own,
                                 served ? Optional.of(source) : Optional.empty(),
                                 history);
+        if (maintenance && order == Order.NONE && !MaintenanceMode.permits(step)) {
+            return Step.REST;
+        }
         if (step == Step.DETACH) {
             attachment.expectReturn(now);
         }

@@ -52,6 +52,16 @@ final class UpkeepTest {
     }
 
     @Test
+    void inMaintenanceModeAServerIsAttachedButNotChangedWithoutAnOrder() {
+        upkeep.maintenanceIs(true);
+        assertThat(during(20, down(1, State.CRASHED_PRIMARY, 1, 90))).isEmpty();
+        assertThat(during(20, DIVERGED)).isEmpty();
+        assertThat(during(2, WELL)).containsExactly(Step.ATTACH);
+        upkeep.ordered(now, Upkeep.Order.FOLLOW);
+        assertThat(during(1, DIVERGED)).containsExactly(Step.REWIND);
+    }
+
+    @Test
     void aCrashedPrimaryIsHeldBackUnlessALaterOneAnswers() {
         source = silent(0);
         Report crashed = down(1, State.CRASHED_PRIMARY, 3, 90);

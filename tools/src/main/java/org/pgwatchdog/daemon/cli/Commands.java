@@ -29,6 +29,7 @@ import picocli.CommandLine.Spec;
             ChangeKeyCommand.class,
             PauseCommand.class,
             ResumeCommand.class,
+            MaintenanceCommand.class,
             DatabaseCommand.class,
             RecoveryCommand.class,
             EventsCommand.class,

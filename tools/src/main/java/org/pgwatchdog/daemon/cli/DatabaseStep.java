@@ -78,6 +78,7 @@ abstract class DatabaseStep extends DaemonCommand {
             // Beside a daemon that this user may not ask, two would act on the same database.
             if (order().kind() == Order.Kind.SWITCH_OVER
                     || order().kind() == Order.Kind.LEAVE
+                    || order().kind().isOfMaintenance()
                     || !daemon.hasFiles()
                     || local.stateAfter(e) != LocalDaemon.State.ABSENT) {
                 throw e;
@@ -99,7 +100,9 @@ abstract class DatabaseStep extends DaemonCommand {
 
     private int finish(Reply first, Executor executor)
             throws IOException, BadConfiguration, InterruptedException {
-        if (!first.succeeded() || order().kind().isForLeader()) {
+        if (!first.succeeded()
+                || order().kind().isForLeader()
+                || order().kind().isOfMaintenance()) {
             return print(
                     first.succeeded()
                             ? ControlAnswer.done(first.text())

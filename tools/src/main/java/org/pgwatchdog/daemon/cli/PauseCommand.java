@@ -6,20 +6,29 @@ import picocli.CommandLine.Command;
 /// `pgwatchdog pause`.
 @Command(
         name = "pause",
-        description =
-                "Suspends elections and moves of the virtual IP in the whole cluster, for maintenance.",
+        description = {
+            "Suspends elections and moves of the virtual IP in the whole cluster.",
+            "A pause does NOT prevent a failover of PostgreSQL. For that, use pgwatchdog maintenance on."
+        },
         footer = {
             "  pgwatchdog pause",
             "  pgwatchdog resume",
             "",
-            "Run it on any node: it tells the others, and pgwatchdog status shows it. Native",
-            "nodes do not take part. A leader that hears from no other node for five",
-            "minutes ends the pause by itself."
+            "Run it on any node. Built-in watchdogs do not take part. A leader that hears",
+            "from no other node for five minutes ends the pause by itself."
         })
 final class PauseCommand extends DaemonCommand {
 
     @Override
     public Integer call() throws Exception {
-        return print(daemon.ask(new ControlRequest.Pause(true)));
+        int exitCode = print(daemon.ask(new ControlRequest.Pause(true)));
+        if (exitCode == 0) {
+            commandLine()
+                    .getErr()
+                    .format(
+                            "note: a pause does not prevent a failover of PostgreSQL; with manage_replication, pgwatchdog maintenance on does%n")
+                    .flush();
+        }
+        return exitCode;
     }
 }

@@ -78,6 +78,12 @@ final class StatusText {
                     "no elections and no moves of the virtual IP until pgwatchdog resume",
                     Tone.DOUBTFUL);
         }
+        if (status.maintenance()) {
+            line(
+                    "mode",
+                    "MAINTENANCE: PostgreSQL is neither failed over nor fenced",
+                    Tone.DOUBTFUL);
+        }
         virtualIp();
         for (String problem : status.problems()) {
             line("problem", HistoryEntry.plain(problem), Tone.BAD);

@@ -21,6 +21,7 @@ public record Status(
         @Nullable Zone zone,
         @Nullable Outside outside,
         boolean paused,
+        boolean maintenance,
         List<Node> nodes,
         @Nullable Legacy legacy,
         List<Backend> backends,

@@ -1,0 +1,59 @@
+package org.pgwatchdog.replication.rules;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import org.pgwatchdog.replication.rules.Report.State;
+import org.pgwatchdog.replication.rules.Succession.Step;
+
+/// What the cluster may do in maintenance mode: it attaches and detaches backends, and changes no server.
+///
+/// A host in this mode does not fence its primary. So the mode applies to the whole cluster as soon as one node reports it.
+public final class MaintenanceMode {
+    /// Why no failover and no switchover takes place.
+    public static final String OBSTACLE =
+            "maintenance mode is on; to end it, run: pgwatchdog maintenance off";
+
+    private MaintenanceMode() {}
+
+    /// Whether the node of any of these servers is in maintenance mode.
+    public static boolean isReported(Collection<Report> reports) {
+        return reports.stream().anyMatch(one -> one.has(Details.Flag.MAINTENANCE));
+    }
+
+    /// The step that takes the place of a failover. The last primary is attached when it runs again. Another server is not: it
+    /// may be an empty one that the operator has just created.
+    ///
+    /// @param last the last primary; negative if it is unknown
+    static Step insteadOfFailover(ClusterView view, Collection<Report> reports, int last) {
+        List<Integer> primaries = primaries(reports);
+        if (primaries.size() == 1 && view.isAttached(primaries.getFirst())) {
+            return new Step.Done(primaries.getFirst());
+        }
+        return primaries.equals(List.of(last)) ? new Step.Attach(last) : new Step.Wait(OBSTACLE);
+    }
+
+    /// Why the mode should not end now; empty if exactly one server runs as a primary.
+    public static Optional<String> objectionToEnding(Collection<Report> reports) {
+        List<Integer> primaries = primaries(reports);
+        if (primaries.isEmpty()) {
+            return Optional.of(
+                    "no backend runs as a primary. Start the primary, or add --force to let the cluster choose one");
+        }
+        return primaries.size() == 1
+                ? Optional.empty()
+                : Optional.of(
+                        "backends "
+                                + primaries
+                                + " run as primaries. Stop all but one of them, or add --force");
+    }
+
+    private static List<Integer> primaries(Collection<Report> reports) {
+        return reports.stream().filter(one -> one.is(State.PRIMARY)).map(Report::backend).toList();
+    }
+
+    /// Whether [Upkeep] may take this step without an operator's order.
+    static boolean permits(Upkeep.Step step) {
+        return step == Upkeep.Step.ATTACH || step == Upkeep.Step.DETACH;
+    }
+}

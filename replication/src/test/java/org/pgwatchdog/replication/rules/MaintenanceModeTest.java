@@ -1,0 +1,74 @@
+package org.pgwatchdog.replication.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.pgwatchdog.replication.rules.Reports.down;
+import static org.pgwatchdog.replication.rules.Reports.flagged;
+import static org.pgwatchdog.replication.rules.Reports.primary;
+import static org.pgwatchdog.replication.rules.Reports.silent;
+import static org.pgwatchdog.replication.rules.Reports.streaming;
+import static org.pgwatchdog.replication.rules.Reports.view;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.rules.Report.State;
+import org.pgwatchdog.replication.rules.Succession.Step;
+
+/// Backend 0 was the primary when maintenance mode began.
+final class MaintenanceModeTest {
+    private static final Map<Integer, String> NAMES = Map.of(0, "s0", 1, "s1", 2, "s2");
+    private static final Step WAIT = new Step.Wait(MaintenanceMode.OBSTACLE);
+    private static final Report PRIMARY = primary(0, 1, 100);
+    private static final Report STOPPED = down(0, State.STOPPED, 1, 100);
+    private static final Report STANDBY = streaming(1, 1, 100, 0);
+    private static final Report IN_MAINTENANCE =
+            flagged(Details.Flag.MAINTENANCE, streaming(2, 1, 100, 0));
+
+    private final Succession succession =
+            new Succession(NAMES, new Succession.Wish(0, -1, true, PRIMARY));
+
+    private Step next(ClusterView view, Report... reports) {
+        return succession.next(Duration.ofMinutes(1), view, List.of(reports));
+    }
+
+    @Test
+    void oneNodeInTheModePreventsEvenAForcedPromotion() {
+        assertThat(next(view(0, 0, 1, 2), STOPPED, STANDBY, IN_MAINTENANCE)).isEqualTo(WAIT);
+        succession.maintenanceIs(true);
+        assertThat(next(view(0, 0, 1, 2), STOPPED, STANDBY, silent(2))).isEqualTo(WAIT);
+        succession.maintenanceIs(false);
+        assertThat(next(view(0, 0, 1, 2), STOPPED, STANDBY, silent(2)))
+                .isEqualTo(new Step.CutOff(List.of(1)));
+    }
+
+    @Test
+    void onlyTheLastPrimaryIsAttachedAgain() {
+        assertThat(next(view(-1, 1, 2), PRIMARY, STANDBY, IN_MAINTENANCE))
+                .isEqualTo(new Step.Attach(0));
+        assertThat(next(view(-1, 2), STOPPED, primary(1, 1, 5), IN_MAINTENANCE)).isEqualTo(WAIT);
+        assertThat(next(view(-1, 2), PRIMARY, primary(1, 1, 5), IN_MAINTENANCE)).isEqualTo(WAIT);
+    }
+
+    @Test
+    void theForecastNamesTheMode() {
+        Forecast forecast =
+                Rehearsal.forecast(
+                        NAMES,
+                        FailoverLimits.NONE,
+                        view(0, 0, 1, 2),
+                        List.of(PRIMARY, STANDBY, IN_MAINTENANCE));
+        assertThat(forecast.obstacle()).isEqualTo(MaintenanceMode.OBSTACLE);
+    }
+
+    @Test
+    void theModeEndsWithExactlyOnePrimary() {
+        assertThat(MaintenanceMode.objectionToEnding(List.of(PRIMARY, STANDBY))).isEmpty();
+        assertThat(MaintenanceMode.objectionToEnding(List.of(STOPPED, STANDBY)).orElseThrow())
+                .startsWith("no backend runs as a primary");
+        assertThat(
+                        MaintenanceMode.objectionToEnding(List.of(PRIMARY, primary(1, 2, 5)))
+                                .orElseThrow())
+                .startsWith("backends [0, 1] run as primaries");
+    }
+}
