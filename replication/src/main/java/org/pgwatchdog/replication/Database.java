@@ -283,11 +283,7 @@ final class Database implements AutoCloseable {
         }
         if (before.has(Flag.RELOAD_FAILS)) {
             // It will connect again, but not to a primary that is gone.
-            sql.ask("SELECT pg_terminate_backend(pid) FROM pg_stat_wal_receiver");
-            boolean _ =
-                    Pace.until(
-                            CUT_OFF,
-                            () -> report().receiver().activity() == Report.Activity.ABSENT);
+            terminateReceiver();
             return;
         }
         if (before.server().version() < RELOADS
@@ -300,9 +296,19 @@ final class Database implements AutoCloseable {
             }
         }
         receiveFrom(Upstream.NONE);
-        if (!Pace.until(CUT_OFF, () -> report().receiver().isCutOff())) {
+        if (before.has(Flag.DELAYED)) {
+            // Its startup process would stop the WAL receiver only after the delay.
+            terminateReceiver();
+        } else if (!Pace.until(CUT_OFF, () -> report().receiver().isCutOff())) {
             throw StepFailure.of("the receiver of backend " + member.backend() + " does not end");
         }
+    }
+
+    private void terminateReceiver() throws SessionException {
+        sql.ask("SELECT pg_terminate_backend(pid) FROM pg_stat_wal_receiver");
+        boolean _ =
+                Pace.until(
+                        CUT_OFF, () -> sql.ask("SELECT pid FROM pg_stat_wal_receiver").isEmpty());
     }
 
     /// With synchronous replication the new primary commits nothing until a standby streams, and the WAL receiver starts only

@@ -15,6 +15,7 @@ import java.util.function.IntPredicate;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.rules.FailoverLimits;
+import org.pgwatchdog.replication.rules.Fitness;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Rehearsal;
@@ -62,12 +63,7 @@ final class Databases implements AutoCloseable {
             database.local()
                     .map(server ->
                             new SynchronousKeeper(
-                                    database,
-                                    server,
-                                    records,
-                                    cluster,
-                                    limits.synchronous(),
-                                    plan.names()))
+                                    database, server, records, cluster, limits, plan.names()))
                     .ifPresent(keeper -> synchronousKeepers.put(id, keeper));
             keepers.put(
                     id,
@@ -95,6 +91,10 @@ final class Databases implements AutoCloseable {
     /// Begins to manage `synchronous_standby_names` on the servers of this host, if the cluster does that.
     void keepSynchronousStandbys() {
         synchronousKeepers.values().forEach(SynchronousKeeper::start);
+    }
+
+    FailoverLimits limits() {
+        return limits;
     }
 
     RecordStore records() {
@@ -141,7 +141,9 @@ final class Databases implements AutoCloseable {
     Reply send(Order order) {
         long sent = System.nanoTime();
         Reply reply =
-                (isHere(order.backend()) ? Optional.<Reply>empty() : cluster.send(order))
+                (isHere(order.backend())
+                                ? Optional.<Reply>empty()
+                                : cluster.send(order).map(this::withPriority))
                         .orElseGet(() -> carryOutHere(order));
         if (reply.succeeded() || order.kind() == Order.Kind.LOOK) {
             note(reply.succeeded() ? reply.report() : Report.unknown(order.backend()));
@@ -151,6 +153,10 @@ final class Databases implements AutoCloseable {
             notePrimary(told.report(), sent - TimeUnit.MILLISECONDS.toNanos(told.ageMillis()));
         }
         return reply;
+    }
+
+    private Reply withPriority(Reply reply) {
+        return reply.with(Fitness.withPriority(reply.report(), limits));
     }
 
     /// Carries out an order without another node. A disk of this host that hangs fails the order, and does not block the

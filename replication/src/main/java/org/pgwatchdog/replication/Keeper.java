@@ -8,6 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
@@ -40,6 +41,7 @@ final class Keeper implements AutoCloseable {
     private final Cluster cluster;
     private final Slots slots;
     private final int backend;
+    private final boolean eligible;
     private final Upkeep upkeep;
     private final Repairs repairs;
     private final Optional<ArchiveBacklog> backlog;
@@ -69,6 +71,7 @@ final class Keeper implements AutoCloseable {
         this.responsible = responsible;
         this.slots = plan.slots();
         this.backend = database.member().backend();
+        this.eligible = limits.isEligible(backend);
         this.upkeep =
                 new Upkeep(
                         backend,
@@ -109,16 +112,19 @@ final class Keeper implements AutoCloseable {
         boolean stillBusy = busy;
         Report report =
                 reply.report().trouble().isNone() ? reply.report().with(trouble) : reply.report();
-        if (cluster.isInMaintenance() && database.local().isPresent()) {
-            report = report.with(report.details().with(Flag.MAINTENANCE));
-        }
         return new Reply(
                 reply.failure(),
                 reply.text(),
-                withBacklog(report),
+                withNodeFlags(withBacklog(report)),
                 reply.history(),
                 reply.bytes(),
                 stillBusy);
+    }
+
+    private Report withNodeFlags(Report report) {
+        Details details = eligible ? report.details() : report.details().with(Flag.NEVER_PROMOTED);
+        boolean unfenced = cluster.isInMaintenance() && database.local().isPresent();
+        return report.with(unfenced ? details.with(Flag.MAINTENANCE) : details);
     }
 
     private Report withBacklog(Report report) {
@@ -150,7 +156,7 @@ final class Keeper implements AutoCloseable {
         }
         long failoverOrders = database.failoverOrders();
         ClusterView view = cluster.view();
-        Report own = database.report();
+        Report own = withNodeFlags(database.report());
         Reply source =
                 upkeep.needsPrimary(view, own)
                         ? databases.send(Order.of(Order.Kind.INSPECT, view.primary()))

@@ -89,6 +89,7 @@ final class Questions {
                   FROM pg_replication_slots s WHERE slot_type = 'physical' AND NOT temporary)\
                 """),
         PAUSED("CASE WHEN standby THEN pg_is_wal_replay_paused() END"),
+        DELAYED("standby AND current_setting('recovery_min_apply_delay') <> '0'"),
         COMMITS_LOCALLY("current_setting('synchronous_commit') IN ('off', 'local')"),
         CONFIRMING_STANDBYS(
                 "(SELECT count(*) FROM pg_stat_get_wal_senders() WHERE sync_state IN ('sync', 'quorum'))"),
@@ -237,6 +238,9 @@ final class Questions {
         words(Column.WAITING.of(row)).map(Flag::valueOf).forEach(flags::add);
         if (Column.PAUSED.isTrue(row)) {
             flags.add(Flag.REPLAY_PAUSED);
+        }
+        if (Column.DELAYED.isTrue(row)) {
+            flags.add(Flag.DELAYED);
         }
         if (Column.CHECKPOINTER_BUSY.isTrue(row)) {
             flags.add(Flag.CHECKPOINTER_BUSY);

@@ -47,6 +47,10 @@ public record Reply(
         this(failure, text, report, history, bytes, busy, null);
     }
 
+    Reply with(Report other) {
+        return new Reply(failure, text, other, history, bytes, busy, lastPrimary);
+    }
+
     Reply with(LastPrimary seen) {
         return new Reply(failure, text, report, history, bytes, busy, seen);
     }

@@ -19,7 +19,7 @@ record Switchover(Databases databases, Cluster cluster) {
     /// How long the answer waits for the old primary to follow.
     private static final Duration RETURN = Duration.ofSeconds(20);
 
-    /// @param wanted negative for the standby that has replayed most
+    /// @param wanted negative for the standby with the highest priority that has replayed most
     /// @param oldReturns false if the host of the old primary is shutting down
     Reply run(int wanted, boolean oldReturns) throws StepFailure {
         ClusterView view = cluster.view();
@@ -76,8 +76,7 @@ record Switchover(Databases databases, Cluster cluster) {
                                 : " does not follow it yet, see pgwatchdog status"));
     }
 
-    private static int successor(
-            ClusterView view, Report primary, Collection<Report> reports, int wanted)
+    private int successor(ClusterView view, Report primary, Collection<Report> reports, int wanted)
             throws StepFailure {
         List<Report> streaming =
                 reports.stream()
@@ -86,7 +85,10 @@ record Switchover(Databases databases, Cluster cluster) {
                                 view.isAttached(one.backend())
                                         && one.streamsFrom(primary.backend())
                                         && one.lagBehind(primary) <= Upkeep.LAG_MAX)
-                        .sorted(Comparator.comparingLong(one -> one.lagBehind(primary)))
+                        .sorted(
+                                Comparator.comparingInt((Report one) ->
+                                                -databases.limits().rankOf(one.backend()))
+                                        .thenComparingLong(one -> one.lagBehind(primary)))
                         .toList();
         if (streaming.isEmpty()) {
             throw StepFailure.of(

@@ -12,8 +12,8 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Confirmations;
+import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
-import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.rules.SynchronousSet;
 import org.pgwatchdog.replication.rules.SynchronousSet.Step;
 import org.pgwatchdog.session.SessionException;
@@ -38,7 +38,7 @@ final class SynchronousKeeper implements AutoCloseable {
     private final LocalServer server;
     private final RecordStore records;
     private final Cluster cluster;
-    private final SynchronousMode mode;
+    private final FailoverLimits limits;
     private final Map<Integer, String> names;
     private final int backend;
     private final Thread thread;
@@ -61,13 +61,13 @@ final class SynchronousKeeper implements AutoCloseable {
             LocalServer server,
             RecordStore records,
             Cluster cluster,
-            SynchronousMode mode,
+            FailoverLimits limits,
             Map<Integer, String> names) {
         this.database = database;
         this.server = server;
         this.records = records;
         this.cluster = cluster;
-        this.mode = mode;
+        this.limits = limits;
         this.names = names;
         this.backend = database.member().backend();
         this.thread =
@@ -123,7 +123,7 @@ final class SynchronousKeeper implements AutoCloseable {
         }
         SynchronousSet current = rules;
         if (current == null || current.timeline() != own.get().timeline()) {
-            current = new SynchronousSet(backend, mode, names, Pace.since(started), own.get());
+            current = new SynchronousSet(backend, limits, names, Pace.since(started), own.get());
             rules = current;
         }
         current.noteCopy(records.local());
@@ -150,7 +150,7 @@ final class SynchronousKeeper implements AutoCloseable {
             }
             return;
         }
-        String setting = SynchronousSet.standbySetting(backend, names);
+        String setting = SynchronousSet.standbySetting(backend, limits, names);
         Report own = database.lastReport();
         boolean follows =
                 view.primary() >= 0

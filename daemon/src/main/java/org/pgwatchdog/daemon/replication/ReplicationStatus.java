@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.status.HistoryEntry;
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
@@ -94,6 +95,8 @@ public record ReplicationStatus(
                 .put("follows", source >= 0 ? source : null)
                 .put("streaming", report.receiver().streams())
                 .put("detachedByOperator", detached.contains(report.backend()))
+                .put("neverPromoted", report.has(Details.Flag.NEVER_PROMOTED))
+                .put("delayed", report.isDelayedStandby())
                 .put("slot", slot.map(Report.Slot::name))
                 .put("slotBytes", slot.map(Report.Slot::keptBytes))
                 .put(

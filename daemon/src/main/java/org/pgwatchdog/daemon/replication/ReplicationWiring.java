@@ -56,7 +56,19 @@ public final class ReplicationWiring {
                     case OFF -> SynchronousMode.OFF;
                     case ON -> SynchronousMode.ON;
                     case STRICT -> SynchronousMode.STRICT;
-                });
+                },
+                ranksOf(settings));
+    }
+
+    /// Among backends of equal priority, one with `DISALLOW_TO_FAILOVER` comes last, because it could not be replaced as the primary.
+    private static Map<Integer, Integer> ranksOf(WatchdogSettings settings) {
+        Map<Integer, Integer> ranks = new TreeMap<>();
+        for (BridgeSettings.Backend backend : settings.bridge().backends()) {
+            int rank = 2 * settings.failoverPriority(backend.id());
+            ranks.put(
+                    backend.id(), rank == 0 || backend.flag().failoverAllowed() ? rank : rank - 1);
+        }
+        return ranks;
     }
 
     /// The databases of this host, by their numbers. Looks names up, so it blocks.

@@ -166,6 +166,7 @@ record BridgeSection(ConfigValues configValues) {
         judgePrimary(bridge);
         ReplicationSettings.judge(configValues, bridge);
         FailoverLimitSettings.judge(configValues);
+        FailoverPriorities.judge(configValues);
         SynchronousSetting.judge(configValues);
         PeerTlsMode.judge(configValues);
         if (bridge.mode() == Mode.OFF) {

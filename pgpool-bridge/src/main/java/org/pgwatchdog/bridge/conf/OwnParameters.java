@@ -22,7 +22,8 @@ final class OwnParameters {
                             BridgeSection.OWN,
                             ReplicationSettings.OWN,
                             SynchronousSetting.OWN,
-                            FailoverLimitSettings.OWN)
+                            FailoverLimitSettings.OWN,
+                            FailoverPriorities.OWN)
                     .flatMap(List::stream)
                     .toList();
 

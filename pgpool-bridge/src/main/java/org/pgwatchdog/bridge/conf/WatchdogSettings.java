@@ -66,6 +66,11 @@ public record WatchdogSettings(
         return FailoverLimitSettings.of(values());
     }
 
+    /// `backend_failover_priority<N>`. A backend with 0 is neither promoted nor made a synchronous standby.
+    public int failoverPriority(int backend) {
+        return FailoverPriorities.of(values(), backend);
+    }
+
     /// Whether pgwatchdog manages synchronous replication.
     public SynchronousSetting synchronous() {
         return SynchronousSetting.of(values());

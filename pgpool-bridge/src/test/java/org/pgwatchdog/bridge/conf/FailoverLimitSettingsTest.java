@@ -24,6 +24,15 @@ class FailoverLimitSettingsTest {
     @TempDir Path directory;
 
     @Test
+    void failoverPriorityIsOneUnlessItIsWritten() throws IOException {
+        assertThat(ConfFiles.loaded(directory, ON).failoverPriority(0)).isOne();
+        assertThat(
+                        ConfFiles.loaded(directory, ON + "backend_failover_priority0 = 0\n")
+                                .failoverPriority(0))
+                .isZero();
+    }
+
+    @Test
     void thereAreNoLimitsByDefault() throws IOException {
         assertThat(ConfFiles.loaded(directory, ON).failoverLimits())
                 .isEqualTo(new FailoverLimitSettings(-1, Duration.ZERO));

@@ -63,6 +63,10 @@ public record Details(
         CHECKPOINTER_BUSY,
         /// Its node is in maintenance mode, and does not fence it.
         MAINTENANCE,
+        /// Its `backend_failover_priority` is 0, on its own node or on the node that has this report.
+        NEVER_PROMOTED,
+        /// This standby has a `recovery_min_apply_delay`.
+        DELAYED,
         /// A flag of a later release.
         UNKNOWN
     }

@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication.rules;
 
 import java.time.Duration;
+import java.util.Map;
 
 /// The operator's limits for automatic failovers.
 ///
@@ -8,14 +9,36 @@ import java.time.Duration;
 /// @param stallTimeout `replication_stall_timeout`: how long the primary may be unable to write WAL before it is replaced;
 ///     zero to report this only
 /// @param synchronous `replication_synchronous`
+/// @param ranks by backend: a higher rank is preferred as the next primary, and zero is never chosen
 public record FailoverLimits(
-        long maxLossBytes, Duration stallTimeout, SynchronousMode synchronous) {
+        long maxLossBytes,
+        Duration stallTimeout,
+        SynchronousMode synchronous,
+        Map<Integer, Integer> ranks) {
     /// No limits, as in a configuration that has none of these parameters.
     public static final FailoverLimits NONE = new FailoverLimits(-1, Duration.ZERO);
+
+    public FailoverLimits {
+        ranks = Map.copyOf(ranks);
+    }
+
+    /// Limits for a cluster in which all backends are equally preferred.
+    public FailoverLimits(long maxLossBytes, Duration stallTimeout, SynchronousMode synchronous) {
+        this(maxLossBytes, stallTimeout, synchronous, Map.of());
+    }
 
     /// Limits for a cluster whose operator manages `synchronous_standby_names`.
     public FailoverLimits(long maxLossBytes, Duration stallTimeout) {
         this(maxLossBytes, stallTimeout, SynchronousMode.OFF);
+    }
+
+    public int rankOf(int backend) {
+        return ranks.getOrDefault(backend, 1);
+    }
+
+    /// Whether this backend may be promoted, and may be a synchronous standby.
+    public boolean isEligible(int backend) {
+        return rankOf(backend) > 0;
     }
 
     /// Whether an automatic failover may lose this much WAL.

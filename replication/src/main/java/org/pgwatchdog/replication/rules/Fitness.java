@@ -30,6 +30,10 @@ public final class Fitness {
         if (BARRING.contains(standby.trouble().code())) {
             return Optional.of(standby.trouble().toString());
         }
+        // A primary that was restarted as a standby keeps its role, whatever its priority is.
+        if (standby.has(Flag.NEVER_PROMOTED) && !standby.has(Flag.ISOLATED)) {
+            return Optional.of("backend_failover_priority" + standby.backend() + " is 0");
+        }
         if (standby.has(Flag.NEEDS_RESTART)) {
             return standby.details()
                     .warning(Code.CONFIGURATION_ERROR)
@@ -43,6 +47,23 @@ public final class Fitness {
                                 + low.getFirst()
                                 + " is lower than on the primary; raise it and restart the standby")
                 : Optional.empty();
+    }
+
+    /// A report of another node, with the priority that this node has for the backend. The value 0 counts if either node has it.
+    public static Report withPriority(Report report, FailoverLimits limits) {
+        boolean never = !limits.isEligible(report.backend());
+        Details details = report.details();
+        if (report.answers() && never != report.has(Flag.NEVER_PROMOTED)) {
+            details =
+                    details.with(
+                            new Trouble(
+                                    Code.SETTINGS_DIFFER,
+                                    "backend_failover_priority"
+                                            + report.backend()
+                                            + " is 0 on only some nodes",
+                                    "use the same value on all nodes, and restart pgwatchdog"));
+        }
+        return report.with(never ? details.with(Flag.NEVER_PROMOTED) : details);
     }
 
     /// Whether it will have replayed all of its WAL in a moment.

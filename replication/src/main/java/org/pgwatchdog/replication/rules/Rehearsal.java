@@ -190,6 +190,15 @@ public final class Rehearsal {
             if (code == Trouble.Code.COMMITS_WAIT || code == Trouble.Code.WAL_STALLED) {
                 troubles.add(one.trouble());
             }
+            if (one.has(Flag.DELAYED) && !one.isDelayedStandby()) {
+                troubles.add(
+                        new Trouble(
+                                Trouble.Code.SETTINGS_DIFFER,
+                                "it has a recovery_min_apply_delay, but may be promoted",
+                                "set backend_failover_priority"
+                                        + one.backend()
+                                        + " = 0 on all nodes"));
+            }
             primary.filter(_ -> one.is(State.STANDBY))
                     .flatMap(it -> differences(one, it))
                     .ifPresent(troubles::add);

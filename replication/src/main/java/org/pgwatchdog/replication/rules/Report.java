@@ -157,6 +157,12 @@ public record Report(
                 : this;
     }
 
+    /// Whether this standby lags on purpose and is never promoted. Such a server is kept detached, because Pgpool-II logs in to
+    /// every attached backend, and a delayed one lacks new roles and databases.
+    public boolean isDelayedStandby() {
+        return has(Details.Flag.DELAYED) && has(Details.Flag.NEVER_PROMOTED);
+    }
+
     /// Whether it has all WAL of that server, so that the other one can follow it without a rewind.
     public boolean hasAllOf(Report other) {
         return Lineage.of(this).contains(Lineage.of(other));

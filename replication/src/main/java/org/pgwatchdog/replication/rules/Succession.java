@@ -501,6 +501,7 @@ public final class Succession {
                                         .thenComparing(one -> one.backend() == promoted)
                                         .thenComparing(one -> !one.has(Flag.RELOAD_FAILS))
                                         .thenComparing(one -> one.backend() == wish.preferred())
+                                        .thenComparing(one -> limits.rankOf(one.backend()))
                                         .thenComparing(BY_LSN));
         if (candidate.isPresent() && !candidate.get().hasAllOf(furthest)) {
             return new Step.CatchUp(candidate.get().backend(), furthest.backend());

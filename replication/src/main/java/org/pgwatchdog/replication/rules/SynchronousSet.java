@@ -72,14 +72,14 @@ public final class SynchronousSet {
     /// @param names the `application_name` of each backend
     public SynchronousSet(
             int backend,
-            SynchronousMode mode,
+            FailoverLimits limits,
             Map<Integer, String> names,
             Duration now,
             Confirmations first) {
         this.backend = backend;
-        this.mode = mode;
+        this.mode = limits.synchronous();
         this.names = new TreeMap<>(names);
-        this.others = SynchronousStandbys.candidates(backend, names);
+        this.others = eligible(backend, limits, names);
         this.timeline = first.timeline();
         SynchronousStandbys found = SynchronousStandbys.of(first.setting());
         this.listed = new TreeSet<>(others);
@@ -87,9 +87,17 @@ public final class SynchronousSet {
         this.selection = new StandbySelection(now, first, others, listed);
     }
 
-    /// The setting for a standby. With it, the first commits after a promotion wait for any other backend.
-    public static String standbySetting(int backend, Map<Integer, String> names) {
-        return SynchronousStandbys.anyOf(SynchronousStandbys.candidates(backend, names), names);
+    /// The setting for a standby. With it, the first commits after a promotion wait for any other eligible backend.
+    public static String standbySetting(
+            int backend, FailoverLimits limits, Map<Integer, String> names) {
+        return SynchronousStandbys.anyOf(eligible(backend, limits, names), names);
+    }
+
+    private static Set<Integer> eligible(
+            int primary, FailoverLimits limits, Map<Integer, String> names) {
+        Set<Integer> others = SynchronousStandbys.candidates(primary, names);
+        others.removeIf(id -> !limits.isEligible(id));
+        return others;
     }
 
     public long timeline() {
@@ -147,7 +155,7 @@ public final class SynchronousSet {
     /// The cluster can have another primary than the record, for example after a promotion by hand. But a primary that a
     /// failover is replacing must never take the record back, although it may not have heard of the failover yet.
     private boolean mayTakeOver(Confirmations own) {
-        return !others.contains(record.primary())
+        return !names.containsKey(record.primary())
                 || (timeline > record.timeline() && !record.replaced().contains(backend))
                 || own.flushedBy(record.primary()) >= 0;
     }

@@ -169,6 +169,7 @@ public final class Upkeep {
                 own.streamsFrom(view.primary())
                         && own.receiver().managed()
                         && view.isAttached(backend)
+                        && !own.isDelayedStandby()
                         && !own.has(Flag.NEEDS_RESTART)
                         && order == Order.NONE
                         && cutOff.knowsPrimary();
@@ -517,7 +518,9 @@ public final class Upkeep {
         if (hasPassed(movedAt, STALLED) && history.isGoneFor(own)) {
             return walMissing(view, Optional.of(source));
         }
-        if (hasPassed(movedAt, STALLED) && trouble.isNone()) {
+        // The WAL receiver of a delayed standby starts only when the delay has passed for all WAL
+        // that it has.
+        if (hasPassed(movedAt, STALLED) && trouble.isNone() && !own.isDelayedStandby()) {
             trouble = whyNotStreaming(own);
         }
         return stalled(view) ? Step.DETACH : Step.FOLLOW;
@@ -587,11 +590,14 @@ public final class Upkeep {
         if (!streamed) {
             return Step.REST;
         }
-        if (view.isAttached(backend)) {
+        if (view.isAttached(backend) || own.isDelayedStandby()) {
             order = Order.NONE;
         }
         forgetFailure();
         trouble = firstOf(own.trouble(), replayTrouble(own));
+        if (own.isDelayedStandby()) {
+            return detachOr(view, Step.REST);
+        }
         return (order != Order.NONE || attachment.isWanted(backend))
                         && trouble.isNone()
                         && !view.isAttached(backend)

@@ -56,9 +56,11 @@ final class UpkeepTest {
         upkeep.maintenanceIs(true);
         assertThat(during(20, down(1, State.CRASHED_PRIMARY, 1, 90))).isEmpty();
         assertThat(during(20, DIVERGED)).isEmpty();
-        assertThat(during(2, WELL)).containsExactly(Step.ATTACH);
         upkeep.ordered(now, Upkeep.Order.FOLLOW);
         assertThat(during(1, DIVERGED)).containsExactly(Step.REWIND);
+        upkeep = new Upkeep(1, new Upkeep.Means("s1", true, false));
+        upkeep.maintenanceIs(true);
+        assertThat(during(2, WELL)).containsExactly(Step.ATTACH);
     }
 
     @Test

@@ -124,7 +124,8 @@ final class SimPostgres {
                         world,
                         this,
                         world.plan.isManaged()
-                                ? SynchronousSet.standbySetting(id, world.plan.names())
+                                ? SynchronousSet.standbySetting(
+                                        id, world.plan.limits(), world.plan.names())
                                 : world.synchronousNames);
     }
 

@@ -76,7 +76,7 @@ final class SimSynchronousKeeper {
                         .orElseGet(() ->
                                 new SynchronousSet(
                                         database.id,
-                                        world.plan.synchronous(),
+                                        world.plan.limits(),
                                         world.plan.names(),
                                         now,
                                         own));
@@ -94,7 +94,8 @@ final class SimSynchronousKeeper {
                 && view.primary() >= 0
                 && database.streamsFrom(view.primary())) {
             database.synchronous.configure(
-                    SynchronousSet.standbySetting(database.id, world.plan.names()));
+                    SynchronousSet.standbySetting(
+                            database.id, world.plan.limits(), world.plan.names()));
         }
     }
 

@@ -372,6 +372,8 @@ final class StatusText {
                 known.follows() == null ? "streams from elsewhere" : "follows " + known.follows();
         if (known.detachedByOperator()) {
             follows += ", detached by an operator";
+        } else if (known.neverPromoted()) {
+            follows += known.delayed() ? ", delayed" : ", never promoted";
         }
         return switch (known.state()) {
             case "primary" -> "writes";

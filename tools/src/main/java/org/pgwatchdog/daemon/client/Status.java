@@ -209,6 +209,11 @@ public record Status(
             return status.equals("down");
         }
 
+        /// Whether it is a delayed standby, which is kept detached on purpose.
+        public boolean isDelayed() {
+            return replication != null && replication.delayed();
+        }
+
         public boolean isPrimary() {
             return role.equals("primary");
         }
@@ -225,6 +230,8 @@ public record Status(
             @Nullable Integer follows,
             boolean streaming,
             boolean detachedByOperator,
+            boolean neverPromoted,
+            boolean delayed,
             @Nullable String slot,
             @Nullable Problem trouble) {}
 

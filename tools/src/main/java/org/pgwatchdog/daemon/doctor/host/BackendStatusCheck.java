@@ -42,7 +42,7 @@ record BackendStatusCheck(WatchdogSettings settings, LocalDaemon daemon) {
         List<CheckFinding> found = new ArrayList<>();
         for (Status.Backend backend : backends) {
             BackendSighting sighting = seen.get(backend.id());
-            if (sighting == null) {
+            if (sighting == null || backend.isDelayed()) {
                 continue;
             }
             boolean late = sighting.isLate(seen.values());
