@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.CommandOutcome;
 
@@ -355,6 +356,16 @@ public final class LocalServer {
     public void releaseSynchronousStandbys() throws IOException {
         new ManagedSetting(data).remove();
         data.reload();
+    }
+
+    /// Writes `synchronized_standby_slots` into `postgresql.auto.conf`, or removes it if the value is empty, and reloads.
+    public void setSynchronizedStandbySlots(String slots) throws IOException {
+        String name = "synchronized_standby_slots";
+        List<String> lines = slots.isEmpty() ? List.of() : List.of(HostFiles.line(name, slots));
+        if (HostFiles.replaceLines(
+                data.path(), Pattern.compile("(?is)\\s*" + name + "\\b.*"), lines)) {
+            data.reload();
+        }
     }
 
     /// Sets the password for the next connection of its WAL receiver. The current connection is not affected.

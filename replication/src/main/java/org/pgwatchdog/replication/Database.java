@@ -14,6 +14,8 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.rules.Confirmations;
 import org.pgwatchdog.replication.rules.Details.Flag;
+import org.pgwatchdog.replication.rules.FailoverLimits;
+import org.pgwatchdog.replication.rules.LogicalSlots;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -64,14 +66,18 @@ final class Database implements AutoCloseable {
         void make() throws StepFailure, IOException, SessionException;
     }
 
-    Database(ReplicationPlan plan, ReplicationPlan.Member member, Optional<LocalServer> local) {
+    Database(
+            ReplicationPlan plan,
+            FailoverLimits limits,
+            ReplicationPlan.Member member,
+            Optional<LocalServer> local) {
         this.plan = plan;
         this.member = member;
         this.local = local;
         this.sql = new Sql(this::logins, local.isPresent());
         this.questions = new Questions(plan, member.backend(), sql, this::managedConninfo);
         this.examination = new Examination(questions, local);
-        this.promoter = new Promoter(plan, this, sql, questions);
+        this.promoter = new Promoter(plan, limits, this, sql, questions);
     }
 
     ReplicationPlan.Member member() {
@@ -128,8 +134,28 @@ final class Database implements AutoCloseable {
         }
     }
 
+    /// From PostgreSQL 17 on, a standby needs a database name in `primary_conninfo` to synchronize failover slots.
     Upstream upstream(int source, String slot) throws StepFailure {
-        return plan.upstream(member, plan.member(source), slot);
+        Upstream plain = plan.upstream(member, plan.member(source), slot);
+        return hasFailoverSlots() && !plan.options().contains("dbname")
+                ? new Upstream(
+                        plain.conninfo() + " dbname=" + ReplicationPlan.DATABASE,
+                        slot,
+                        plain.password())
+                : plain;
+    }
+
+    private boolean hasFailoverSlots() {
+        try {
+            return local.isPresent() && local.get().data().version() >= LogicalSlots.FAILOVER_SINCE;
+        } catch (IOException _) {
+            return false; // The data directory is empty. After the copy, the setting is written
+            // again.
+        }
+    }
+
+    FailoverSlots failoverSlots() {
+        return new FailoverSlots(this, sql);
     }
 
     boolean wasToldToPromote() {

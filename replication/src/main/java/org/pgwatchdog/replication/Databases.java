@@ -58,7 +58,8 @@ final class Databases implements AutoCloseable {
                 new RecordStore(cluster::recordMembers, cluster::localRecord, limits.synchronous());
         for (ReplicationPlan.Member member : plan.members()) {
             int id = member.backend();
-            Database database = new Database(plan, member, Optional.ofNullable(servers.get(id)));
+            Database database =
+                    new Database(plan, limits, member, Optional.ofNullable(servers.get(id)));
             direct.put(id, database);
             database.local()
                     .map(server ->

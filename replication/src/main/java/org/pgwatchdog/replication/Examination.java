@@ -11,6 +11,7 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.StoredWal;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Details.Flag;
+import org.pgwatchdog.replication.rules.LogicalSlots;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.session.FailureKind;
@@ -28,7 +29,8 @@ record Examination(Questions questions, Optional<LocalServer> local) {
 
     Report report() {
         Report report = withoutWarning();
-        return report.with(report.details().with(replayWarning(report)));
+        return report.with(
+                report.details().with(replayWarning(report)).with(LogicalSlots.leftBehind(report)));
     }
 
     private Report withoutWarning() {

@@ -181,10 +181,13 @@ final class Keeper implements AutoCloseable {
             lastSeen = seen;
             changedAt = System.nanoTime();
         }
+        Repairs.Basis basis =
+                new Repairs.Basis(own, source.report(), source.history(), failoverOrders);
+        repairs.keepFailoverSlots(view, basis);
         if (step == Upkeep.Step.REST && !maintenance) {
             tidySlots(view, own);
         } else if (step != Upkeep.Step.REST && !closed) {
-            take(step, new Repairs.Basis(own, source.report(), source.history(), failoverOrders));
+            take(step, basis);
         }
     }
 

@@ -2,9 +2,13 @@ package org.pgwatchdog.replication;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.pgwatchdog.replication.rules.Details.Flag;
+import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.session.SessionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +30,7 @@ final class Promoter {
     private static final Duration PROMOTION_FORGOTTEN = Duration.ofMinutes(1);
 
     private final ReplicationPlan plan;
+    private final FailoverLimits limits;
     private final Database database;
     private final Sql sql;
     private final Questions questions;
@@ -36,7 +41,13 @@ final class Promoter {
     /// Whether the server was restarted because its `restore_command` hung, and has not streamed since.
     private volatile boolean archiveHangs;
 
-    Promoter(ReplicationPlan plan, Database database, Sql sql, Questions questions) {
+    Promoter(
+            ReplicationPlan plan,
+            FailoverLimits limits,
+            Database database,
+            Sql sql,
+            Questions questions) {
+        this.limits = limits;
         this.plan = plan;
         this.database = database;
         this.sql = sql;
@@ -99,8 +110,17 @@ final class Promoter {
             try {
                 // Before the first checkpoint as a primary, which removes the log that the old one
                 // needs after its rewind.
-                database.makeSlots(plan.backends().stream().filter(id -> id != backend).toList());
-            } catch (SessionException e) {
+                List<Integer> others =
+                        plan.backends().stream().filter(id -> id != backend).toList();
+                database.makeSlots(others);
+                database.failoverSlots()
+                        .waitFor(
+                                before,
+                                others.stream()
+                                        .filter(limits::isEligible)
+                                        .map(Slots::of)
+                                        .collect(Collectors.joining(", ")));
+            } catch (SessionException | IOException e) {
                 LOG.warn("backend {} is promoted without slots: {}", backend, e.getMessage());
             }
             try {

@@ -14,6 +14,7 @@ import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.rules.Confirmations;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Details.Flag;
+import org.pgwatchdog.replication.rules.LogicalSlots;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.SynchronousStandbys;
@@ -87,6 +88,14 @@ final class Questions {
                 (SELECT string_agg(concat_ws(' ', slot_name, active, greatest(position - restart_lsn, 0),
                     coalesce(to_jsonb(s) ->> 'wal_status' = 'lost', false)), ',' ORDER BY slot_name)
                   FROM pg_replication_slots s WHERE slot_type = 'physical' AND NOT temporary)\
+                """),
+        /// A synchronized slot is temporary until it can be used after a promotion.
+        LOGICAL_SLOTS(
+                """
+                (SELECT string_agg(concat_ws(' ', slot_name, active, coalesce(to_jsonb(s) ->> 'failover' = 'true', false),
+                    coalesce(to_jsonb(s) ->> 'synced' = 'true', false)), ',' ORDER BY slot_name)
+                FROM pg_replication_slots s WHERE slot_type = 'logical' AND NOT temporary
+                    AND to_jsonb(s) ->> 'invalidation_reason' IS NULL AND to_jsonb(s) ->> 'wal_status' IS DISTINCT FROM 'lost')\
                 """),
         PAUSED("CASE WHEN standby THEN pg_is_wal_replay_paused() END"),
         DELAYED("standby AND current_setting('recovery_min_apply_delay') <> '0'"),
@@ -264,7 +273,21 @@ final class Questions {
                 plan.sourceOf(Column.CONNINFO.of(row)),
                 List.copyOf(flags),
                 settings,
-                List.of());
+                List.of(),
+                logicalSlots(Column.LOGICAL_SLOTS.of(row)));
+    }
+
+    private static List<LogicalSlots.Slot> logicalSlots(String text) {
+        return words(text)
+                .limit(LogicalSlots.REPORTED_MAX)
+                .map(slot -> slot.split(" ", -1))
+                .map(words ->
+                        new LogicalSlots.Slot(
+                                words[0],
+                                words[1].equals("t"),
+                                words[2].equals("t"),
+                                words[3].equals("t")))
+                .toList();
     }
 
     private static Stream<String> words(String list) {

@@ -3,8 +3,10 @@ package org.pgwatchdog.replication;
 import java.io.IOException;
 import java.util.Optional;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Forecast;
+import org.pgwatchdog.replication.rules.LogicalSlots;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -125,6 +127,34 @@ final class Repairs {
             });
         } catch (StepFailure e) {
             LOG.debug("the next round removes the temporary settings of backend {}", backend, e);
+        }
+    }
+
+    /// Adapts the synchronization of logical replication slots to the server's role.
+    void keepFailoverSlots(ClusterView view, Basis basis) {
+        Report own = basis.own();
+        boolean isPrimary = own.is(Report.State.PRIMARY) && view.primary() == backend;
+        if (own.server().version() < LogicalSlots.FAILOVER_SINCE
+                || !view.inTouch()
+                || !(isPrimary || own.streamsFrom(view.primary()))) {
+            return;
+        }
+        FailoverSlots slots = database.failoverSlots();
+        String wanted = isPrimary ? LogicalSlots.standbySlots(own, view, databases.limits()) : "";
+        try {
+            unlessOutdated(basis, () -> slots.waitFor(own, wanted));
+            if (LogicalSlots.blocksSynchronization(own) && !cluster.isInMaintenance()) {
+                for (String name : LogicalSlots.takenOver(own, databases.look(view.primary()))) {
+                    unlessOutdated(basis, () -> slots.drop(name));
+                    tell(
+                            false,
+                            "has dropped its failover slot "
+                                    + name
+                                    + ", which the new primary has taken over");
+                }
+            }
+        } catch (StepFailure e) {
+            LOG.debug("the next round adapts the failover slots of backend {}", backend, e);
         }
     }
 

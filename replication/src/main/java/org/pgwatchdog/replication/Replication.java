@@ -17,6 +17,7 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Forecast;
+import org.pgwatchdog.replication.rules.LogicalSlots;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
@@ -178,11 +179,16 @@ public final class Replication implements AutoCloseable {
     private Reply run(Failover failover, int old, Duration limit) {
         replacing.lock();
         try {
+            Report former = databases.lastPrimary();
             Reply reply = failover.run(limit);
             lost = reply.succeeded() ? -1 : old;
             vacancy = reply.failure().toString();
             if (reply.succeeded()) {
                 cluster.promoted(reply.report().backend());
+                if (!former.details().logicalSlots().isEmpty()) {
+                    LogicalSlots.lost(databases.look(reply.report().backend()), former)
+                            .ifPresent(text -> cluster.tell(true, text));
+                }
             }
             return reply;
         } finally {

@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Fitness;
+import org.pgwatchdog.replication.rules.LogicalSlots;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -88,6 +89,8 @@ record Switchover(Databases databases, Cluster cluster) {
                         .sorted(
                                 Comparator.comparingInt((Report one) ->
                                                 -databases.limits().rankOf(one.backend()))
+                                        .thenComparingInt(
+                                                one -> LogicalSlots.missingOn(one, primary).size())
                                         .thenComparingLong(one -> one.lagBehind(primary)))
                         .toList();
         if (streaming.isEmpty()) {

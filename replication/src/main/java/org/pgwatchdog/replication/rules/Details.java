@@ -3,6 +3,7 @@ package org.pgwatchdog.replication.rules;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -15,12 +16,14 @@ import org.pgwatchdog.database.WalPosition;
 /// @param upstream the backend that `primary_conninfo` names, even on a primary; otherwise as [Report.Receiver#source]
 /// @param settings the running values of the parameters that should be equal on all servers
 /// @param warnings problems that do not keep it from serving now
+/// @param logicalSlots its valid, permanent logical replication slots; at most [LogicalSlots#REPORTED_MAX]
 public record Details(
         List<WalPosition> history,
         int upstream,
         List<Flag> flags,
         Map<String, String> settings,
-        List<Trouble> warnings) {
+        List<Trouble> warnings,
+        List<LogicalSlots.Slot> logicalSlots) {
     public static final Details NONE =
             new Details(List.of(), Report.Receiver.NOBODY, List.of(), Map.of(), List.of());
 
@@ -78,21 +81,34 @@ public record Details(
         flags = List.copyOf(flags);
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
         warnings = List.copyOf(warnings);
+        logicalSlots = List.copyOf(Objects.requireNonNullElse(logicalSlots, List.of()));
+    }
+
+    /// The details of a server without logical replication slots.
+    public Details(
+            List<WalPosition> history,
+            int upstream,
+            List<Flag> flags,
+            Map<String, String> settings,
+            List<Trouble> warnings) {
+        this(history, upstream, flags, settings, warnings, List.of());
     }
 
     public Details withHistory(List<WalPosition> other) {
-        return new Details(other, upstream, flags, settings, warnings);
+        return new Details(other, upstream, flags, settings, warnings, logicalSlots);
     }
 
     public Details with(Flag flag) {
         List<Flag> more = Stream.concat(flags.stream(), Stream.of(flag)).distinct().toList();
-        return new Details(history, upstream, more, settings, warnings);
+        return new Details(history, upstream, more, settings, warnings, logicalSlots);
     }
 
     /// Adds a warning, unless it is [Trouble#NONE].
     public Details with(Trouble warning) {
         List<Trouble> more = Stream.concat(warnings.stream(), Stream.of(warning)).toList();
-        return warning.isNone() ? this : new Details(history, upstream, flags, settings, more);
+        return warning.isNone()
+                ? this
+                : new Details(history, upstream, flags, settings, more, logicalSlots);
     }
 
     /// The first warning of this kind.

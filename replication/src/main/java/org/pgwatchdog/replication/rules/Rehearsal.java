@@ -204,6 +204,7 @@ public final class Rehearsal {
                     .ifPresent(troubles::add);
             troubles.forEach(it -> warnings.add(new Forecast.Warning(one.backend(), it)));
         }
+        primary.ifPresent(it -> warnings.addAll(LogicalSlots.risks(it, reports)));
         return warnings;
     }
 

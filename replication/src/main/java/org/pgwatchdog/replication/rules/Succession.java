@@ -502,6 +502,9 @@ public final class Succession {
                                         .thenComparing(one -> !one.has(Flag.RELOAD_FAILS))
                                         .thenComparing(one -> one.backend() == wish.preferred())
                                         .thenComparing(one -> limits.rankOf(one.backend()))
+                                        .thenComparing(one ->
+                                                -LogicalSlots.missingOn(one, wish.lastPrimary())
+                                                        .size())
                                         .thenComparing(BY_LSN));
         if (candidate.isPresent() && !candidate.get().hasAllOf(furthest)) {
             return new Step.CatchUp(candidate.get().backend(), furthest.backend());

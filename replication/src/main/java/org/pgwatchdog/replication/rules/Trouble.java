@@ -38,7 +38,9 @@ public record Trouble(Code code, String cause, String remedy) {
         SETTINGS_DIFFER,
         RECOVERY_TARGET,
         ARCHIVER_FAILING,
-        UNARCHIVED_WAL
+        UNARCHIVED_WAL,
+        LOGICAL_SLOT_AT_RISK,
+        LOGICAL_SLOT_LEFT
     }
 
     /// A trouble that only a new copy of the primary ends.

@@ -1,8 +1,16 @@
 package org.pgwatchdog.daemon.cli;
 
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.daemon.client.LocalDaemon;
+import org.pgwatchdog.daemon.client.Status;
+import org.pgwatchdog.daemon.control.ControlAnswer;
+import org.pgwatchdog.daemon.replication.ReplicationStatus;
 import org.pgwatchdog.replication.Order;
+import org.pgwatchdog.replication.rules.Trouble;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -48,6 +56,32 @@ final class DatabaseCommand extends CommandGroup {
     static final class Switchover extends DatabaseStep {
         @Option(names = "--to", paramLabel = "BACKEND", description = TO)
         private int successor = -1;
+
+        @Override
+        public Integer call() throws IOException, BadConfiguration, InterruptedException {
+            return acceptsLossOfSlots() ? super.call() : print(ControlAnswer.failed("canceled"));
+        }
+
+        /// A script gets the warnings on standard error, and is not stopped by them.
+        private boolean acceptsLossOfSlots() throws BadConfiguration {
+            List<Status.Warning> risks =
+                    new LocalDaemon(daemon.socket())
+                            .status().map(Status::additionalWarnings).orElse(List.of()).stream()
+                                    .filter(one ->
+                                            one.code()
+                                                    .equals(
+                                                            ReplicationStatus.word(
+                                                                    Trouble.Code
+                                                                            .LOGICAL_SLOT_AT_RISK)))
+                                    .toList();
+            PrintWriter err = commandLine().getErr();
+            risks.forEach(one ->
+                    err.format(
+                                    "warning: backend %s: %s; %s%n",
+                                    one.backend(), one.cause(), one.remedy())
+                            .flush());
+            return risks.isEmpty() || Terminal.confirms("Switch over anyway?");
+        }
 
         @Override
         Order order() {
