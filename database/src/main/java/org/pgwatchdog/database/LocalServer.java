@@ -182,6 +182,28 @@ public final class LocalServer {
         start(mayResume, List.of());
     }
 
+    /// Restarts a primary as a primary. It must not be fenced meanwhile.
+    public void restartAsPrimary() throws IOException {
+        Shutdown.stop(data, STOP_MAX);
+        Optional<String> failure = attemptStart();
+        if (failure.isPresent()) {
+            throw new IOException(failure.get());
+        }
+    }
+
+    /// The value that its next start would give this parameter, in the parameter's base unit.
+    public String configuredValue(String parameter) throws IOException {
+        return new ServerSettings(data).value(parameter);
+    }
+
+    /// The version of the programs that its next start would use, as `server_version` shows it.
+    public String installedVersion() throws IOException {
+        return PostgresPrograms.of(data)
+                .run("postgres", List.of("--version"), "", QUESTION_MAX)
+                .replace("postgres (PostgreSQL)", "")
+                .strip();
+    }
+
     /// Restarts a standby without its `restore_command`, until [#restoreArchiveAccess].
     public void restartWithoutArchive() throws IOException {
         stop();

@@ -2,6 +2,7 @@ package org.pgwatchdog.replication;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.RecordCopy;
 
@@ -53,6 +54,11 @@ public interface Cluster {
     ///
     /// @return why not; empty if it is done
     Optional<String> switchOver(int successor);
+
+    /// Runs a short step on the leader while all nodes are in maintenance mode and new client connections wait.
+    default Reply inMaintenance(Supplier<Reply> step) {
+        return Reply.failed(-1, "this command needs the running pgwatchdog");
+    }
 
     /// All nodes and the witness store, whether they can be reached or not, always in the same order.
     default List<RecordMember> recordMembers() {

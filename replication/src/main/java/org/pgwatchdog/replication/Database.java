@@ -173,6 +173,11 @@ final class Database implements AutoCloseable {
                 : report;
     }
 
+    /// A report in which nothing is from an earlier one. The server must answer.
+    Report freshReport() throws SessionException {
+        return questions.freshReport();
+    }
+
     /// The result of the last examination. Returns at once.
     Report lastReport() {
         return lastReport;
@@ -204,6 +209,9 @@ final class Database implements AutoCloseable {
                     long bytes = size();
                     return new Reply(Trouble.NONE, "", report(), WalHistory.NONE, bytes, false);
                 }
+                case SETTINGS -> {
+                    return Restarts.settings(this, sql);
+                }
                 case ADMIT -> makeSlots(List.of(plan.member(order.other()).backend()));
                 case DROP_SLOT -> dropSlot(order.slot());
                 case DEMOTE -> change(this::demote);
@@ -221,7 +229,9 @@ final class Database implements AutoCloseable {
                         SWITCH_OVER,
                         LEAVE,
                         BEGIN_MAINTENANCE,
-                        END_MAINTENANCE ->
+                        END_MAINTENANCE,
+                        RESTART,
+                        RESTART_PRIMARY ->
                         throw StepFailure.of(
                                 "no pgwatchdog on the host of backend "
                                         + member.backend()

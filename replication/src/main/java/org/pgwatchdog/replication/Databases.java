@@ -186,6 +186,9 @@ final class Databases implements AutoCloseable {
         if (order.kind().isOfFailover() && cluster.isInMaintenance()) {
             return Reply.failed(order.backend(), MaintenanceMode.OBSTACLE);
         }
+        if (order.kind() == Order.Kind.RESTART && isHere(order.backend())) {
+            return keeper.complete(new Restarts(this, cluster).here(database, keeper));
+        }
         boolean isOperators =
                 order.kind() == Order.Kind.REJOIN
                         || (order.kind() == Order.Kind.COPY && isHere(order.backend()));

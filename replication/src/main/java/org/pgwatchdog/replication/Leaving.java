@@ -18,7 +18,7 @@ import org.pgwatchdog.replication.rules.ClusterView;
 /// become the primary while its own request is waiting, and it must not be detached then.
 final class Leaving {
     /// The time that every Pgpool-II gets to apply the change. It pauses for a second after its previous change.
-    private static final Duration POOLS = Duration.ofSeconds(2);
+    static final Duration POOLS = Duration.ofSeconds(2);
 
     /// How long a request waits for the requests of other hosts and for an operator's switchover.
     private static final Duration TURN = Duration.ofSeconds(15);

@@ -46,7 +46,13 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         /// Turn maintenance mode on. An operator's order applies to all nodes, and a node's order to its receiver.
         BEGIN_MAINTENANCE(60),
         /// Turn maintenance mode off, in the same way.
-        END_MAINTENANCE(60);
+        END_MAINTENANCE(60),
+        /// Report with the settings that a restart would apply. The text of the reply lists the parameters that would change.
+        SETTINGS(30),
+        /// Restart without a change of the role. A standby is detached meanwhile. A primary requires maintenance mode.
+        RESTART(400),
+        /// To the leader: restart this primary without a switchover, in maintenance mode.
+        RESTART_PRIMARY(600);
 
         private final int seconds;
 
@@ -71,7 +77,10 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
 
         /// Whether the leader carries it out, not the node beside a database.
         public boolean isForLeader() {
-            return this == REPLACE_PRIMARY || this == SWITCH_OVER || this == LEAVE;
+            return this == REPLACE_PRIMARY
+                    || this == SWITCH_OVER
+                    || this == LEAVE
+                    || this == RESTART_PRIMARY;
         }
     }
 

@@ -237,6 +237,9 @@ public final class Replication implements AutoCloseable {
                 int old = order.backend() < 0 ? lost : order.backend();
                 return run(failover(old, order.other(), order.forced(), true), old, FAILOVER);
             }
+            if (order.kind() == Order.Kind.RESTART_PRIMARY) {
+                return new Restarts(databases, cluster).ofPrimary(order.backend());
+            }
             return order.kind() == Order.Kind.LEAVE
                     ? leaving.grant(order.backend(), () -> switchOver(-1, false))
                     : switchOver(order.other(), true);

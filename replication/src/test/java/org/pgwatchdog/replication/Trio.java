@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
@@ -456,6 +457,16 @@ final class Trio implements AutoCloseable {
         @Override
         public boolean isInMaintenance() {
             return maintenance;
+        }
+
+        @Override
+        public Reply inMaintenance(Supplier<Reply> step) {
+            maintenance = true;
+            try {
+                return step.get();
+            } finally {
+                maintenance = false;
+            }
         }
 
         @Override

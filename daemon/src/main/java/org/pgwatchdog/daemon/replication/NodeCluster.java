@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -306,6 +307,23 @@ final class NodeCluster implements Cluster {
         Optional<String> refusal = refusal(bridge.switchOver(successor));
         clients.releaseWithin(refusal.isPresent() ? Duration.ZERO : POOL_HOLD);
         return refusal;
+    }
+
+    @Override
+    public Reply inMaintenance(Supplier<Reply> step) {
+        Reply result = maintenance.setEverywhere(true, false);
+        if (result.succeeded()) {
+            clients.holdAfterLogins(SWITCHOVER_HOLD);
+            try {
+                result = step.get();
+            } finally {
+                clients.releaseWithin(Duration.ZERO);
+            }
+        }
+        Reply ended = maintenance.setEverywhere(false, false);
+        return result.succeeded() && !ended.succeeded()
+                ? Reply.failed(-1, "maintenance mode is still on: " + ended.failure())
+                : result;
     }
 
     /// The bridge answers within its own limit.

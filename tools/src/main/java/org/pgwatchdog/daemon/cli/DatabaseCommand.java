@@ -28,6 +28,7 @@ import picocli.CommandLine.Parameters;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             DatabaseCommand.Switchover.class,
+            RestartCommand.class,
             DatabaseCommand.Leave.class,
             DatabaseCommand.Promote.class,
             DatabaseCommand.Follow.class,

@@ -1,0 +1,156 @@
+package org.pgwatchdog.replication;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Details;
+import org.pgwatchdog.replication.rules.MaintenanceMode;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.rules.Upkeep;
+import org.pgwatchdog.replication.rules.WalHistory;
+import org.pgwatchdog.session.SessionException;
+
+/// The nodes' part of a [RollingRestart]. Blocks, with a limit.
+record Restarts(Databases databases, Cluster cluster) {
+    /// How long a restarted primary may take to accept writes, and the cluster to use it again.
+    private static final Duration RETURN = Duration.ofSeconds(60);
+
+    /// The parameters that only a restart changes, without those that describe one host or one role.
+    private static final String SETTINGS =
+            """
+            SELECT lower(name), setting, pending_restart FROM pg_settings
+            WHERE (context = 'postmaster' OR name = 'server_version') AND name !~
+                '_file$|^(data_directory|listen_addresses|cluster_name|restore_command)$|^(unix_socket|primary|recovery)_'\
+            """;
+
+    /// Answers [Order.Kind#SETTINGS].
+    static Reply settings(Database database, Sql sql) throws StepFailure, SessionException {
+        Report report = database.freshReport();
+        Map<String, String> values = new TreeMap<>();
+        List<String> changes = new ArrayList<>();
+        // This query brings pending_restart up to date in the session, even if the server has not
+        // been reloaded.
+        sql.ask("SELECT count(*) FROM pg_file_settings");
+        try {
+            for (List<String> row : sql.ask(SETTINGS)) {
+                String name = row.getFirst();
+                boolean pending = row.getLast().equals("t");
+                String value =
+                        name.equals("server_version")
+                                ? database.server().installedVersion()
+                                : pending ? database.server().configuredValue(name) : row.get(1);
+                values.put(name, value);
+                if (!value.equals(row.get(1))) {
+                    changes.add(name);
+                }
+            }
+        } catch (IOException e) {
+            throw StepFailure.of(e);
+        }
+        Details details = report.details();
+        Details configured =
+                new Details(
+                        details.history(),
+                        details.upstream(),
+                        details.flags(),
+                        values,
+                        details.warnings(),
+                        details.logicalSlots());
+        return new Reply(
+                Trouble.NONE,
+                String.join(" ", changes),
+                report.with(configured),
+                WalHistory.NONE,
+                0,
+                false);
+    }
+
+    /// Restarts a server of this host.
+    Reply here(Database database, Keeper keeper) {
+        int backend = database.member().backend();
+        try {
+            if (!database.report().is(Report.State.PRIMARY)) {
+                restartStandby(database, keeper);
+            } else if (cluster.isInMaintenance()) {
+                database.change(() -> database.server().restartAsPrimary());
+            } else {
+                throw StepFailure.of("backend " + backend + " has become the primary");
+            }
+        } catch (StepFailure e) {
+            return Reply.failed(backend, e.trouble());
+        }
+        cluster.tell(false, "backend " + backend + " is restarted at an operator's request");
+        return Reply.of(database.report());
+    }
+
+    private void restartStandby(Database database, Keeper keeper) throws StepFailure {
+        int backend = database.member().backend();
+        long failoverOrders = database.failoverOrders();
+        ClusterView view = cluster.view();
+        if (view.primary() < 0 || view.primary() == backend) {
+            throw StepFailure.of("the cluster has no other primary");
+        }
+        database.setLeaving(true);
+        try {
+            if (view.isAttached(backend)) {
+                Optional<String> refusal = cluster.setAttached(backend, false);
+                if (refusal.isPresent()) {
+                    throw StepFailure.of(
+                            "backend " + backend + " cannot be detached: " + refusal.get());
+                }
+                boolean _ = Waits.sleep(Leaving.POOLS);
+            }
+            database.change(() -> {
+                if (database.failoverOrders() != failoverOrders) {
+                    throw StepFailure.of("a failover has begun");
+                }
+                database.server().stop();
+                database.server().start(false);
+            });
+        } finally {
+            database.setLeaving(false);
+            if (view.isAttached(backend)) {
+                keeper.order(Upkeep.Order.FOLLOW);
+            }
+        }
+    }
+
+    /// Restarts the primary without a switchover. Runs on the leader. If the server does not start, the end of maintenance mode
+    /// lets a standby take over.
+    Reply ofPrimary(int backend) throws StepFailure {
+        if (cluster.isInMaintenance()) {
+            throw StepFailure.of(MaintenanceMode.OBSTACLE);
+        }
+        if (cluster.view().primary() != backend) {
+            throw StepFailure.of("backend " + backend + " is no longer the primary");
+        }
+        // Clients would otherwise wait for this work during the shutdown.
+        Reply _ = databases.send(Order.of(Order.Kind.CHECKPOINT, backend)).orThrow();
+        return cluster.inMaintenance(() -> {
+            Reply reply = databases.send(Order.of(Order.Kind.RESTART, backend));
+            return !reply.succeeded() || Pace.until(RETURN, () -> serves(backend))
+                    ? reply
+                    : Reply.failed(
+                            backend,
+                            "backend " + backend + " does not accept writes after its restart");
+        });
+    }
+
+    /// The health checks may have detached it during the restart.
+    private boolean serves(int backend) {
+        if (!databases.look(backend).is(Report.State.PRIMARY)) {
+            return false;
+        }
+        if (!cluster.view().isAttached(backend)) {
+            Optional<String> _ = cluster.setAttached(backend, true);
+        }
+        return cluster.view().primary() == backend;
+    }
+}

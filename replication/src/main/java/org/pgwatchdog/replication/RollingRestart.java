@@ -1,0 +1,188 @@
+package org.pgwatchdog.replication;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.rules.MaintenanceMode;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.RestartPlan;
+import org.pgwatchdog.replication.rules.Trouble;
+
+/// Restarts all servers, one at a time, in the order of a [RestartPlan]. It runs in the operator's process. The nodes complete
+/// each step by themselves, so it can be interrupted and repeated at any time. Blocks. One thread.
+public final class RollingRestart {
+    /// How long a restarted standby may take to catch up.
+    private static final Duration CATCH_UP = Duration.ofMinutes(10);
+
+    private static final Duration PAUSE = Duration.ofMillis(300);
+
+    private final List<Integer> backends;
+    private final Function<Order, Reply> node;
+    private final Consumer<String> progress;
+
+    /// @param node carries out an order, as [Replication#carryOut] does
+    /// @param progress gets a line for each step
+    public RollingRestart(
+            List<Integer> backends, Function<Order, Reply> node, Consumer<String> progress) {
+        this.backends = List.copyOf(backends);
+        this.node = node;
+        this.progress = progress;
+    }
+
+    /// Checks the servers, and then restarts them.
+    ///
+    /// @param allowDifferences whether the hosts may have different new values
+    /// @param dryRun whether to stop after the checks
+    public Reply run(boolean allowDifferences, boolean dryRun) {
+        try {
+            RestartPlan plan = plan();
+            if (!allowDifferences && !plan.differences().isEmpty()) {
+                throw StepFailure.of(
+                        "nothing was restarted, because the hosts differ:\n  "
+                                + String.join("\n  ", plan.differences())
+                                + "\nMake the same change on every host, or add --allow-differences");
+            }
+            plan.changes().forEach(change -> progress.accept("to be applied: " + change));
+            Optional<String> inPlace = plan.reasonAgainstSwitchover();
+            progress.accept(
+                    "the standbys are restarted first, and then the primary "
+                            + inPlace.map(reason -> "without a switchover, because " + reason)
+                                    .orElse("with a switchover"));
+            return dryRun ? Reply.done(-1, "dry run: nothing was restarted") : restartAll(plan);
+        } catch (StepFailure e) {
+            return Reply.failed(-1, e.trouble());
+        }
+    }
+
+    private RestartPlan plan() throws StepFailure {
+        List<Report> reports = backends.stream().map(id -> look(id).report()).toList();
+        if (MaintenanceMode.isReported(reports)) {
+            throw StepFailure.of(MaintenanceMode.OBSTACLE);
+        }
+        List<Report> primaries =
+                reports.stream().filter(one -> one.is(Report.State.PRIMARY)).toList();
+        if (primaries.size() != 1) {
+            throw StepFailure.of(
+                    "nothing was restarted, because "
+                            + primaries.size()
+                            + " backends answer as primaries; see pgwatchdog status");
+        }
+        Report primary = primaries.getFirst();
+        SortedMap<Integer, Report> configured = new TreeMap<>();
+        SortedSet<String> changed = new TreeSet<>();
+        for (Report one : reports) {
+            String refusal = "nothing was restarted, because of backend " + one.backend() + ": ";
+            if (one.backend() != primary.backend()
+                    && !one.streamsFrom(primary.backend())
+                    && !one.isDelayedStandby()) {
+                throw StepFailure.of(
+                        refusal + "it does not stream from the primary; see pgwatchdog status");
+            }
+            Reply reply = node.apply(Order.of(Order.Kind.SETTINGS, one.backend()));
+            Trouble problem =
+                    reply.report()
+                            .details()
+                            .warning(Trouble.Code.CONFIGURATION_ERROR)
+                            .orElse(reply.failure());
+            if (!problem.isNone()) {
+                throw StepFailure.of(refusal + problem);
+            }
+            configured.put(one.backend(), reply.report());
+            Stream.of(reply.text().split(" ", -1))
+                    .filter(name -> !name.isEmpty())
+                    .forEach(changed::add);
+        }
+        return new RestartPlan(primary, configured, changed);
+    }
+
+    private Reply restartAll(RestartPlan plan) throws StepFailure {
+        int primary = plan.running().backend();
+        restartStandbys(primary);
+        if (plan.reasonAgainstSwitchover().isEmpty()) {
+            progress.accept("restarting backend " + primary + " with a switchover");
+            int successor =
+                    node.apply(Order.of(Order.Kind.SWITCH_OVER, -1)).orThrow().report().backend();
+            awaitStandbys(successor);
+            return Reply.done(
+                    successor,
+                    "all servers are restarted; backend " + successor + " is the primary now");
+        }
+        progress.accept("restarting backend " + primary + ", the primary");
+        Reply _ = node.apply(Order.of(Order.Kind.RESTART_PRIMARY, primary)).orThrow();
+        awaitStandbys(primary);
+        if (!plan.lowered().isEmpty()) {
+            restartStandbys(primary);
+        }
+        return Reply.done(
+                primary, "all servers are restarted; backend " + primary + " is still the primary");
+    }
+
+    private void restartStandbys(int primary) throws StepFailure {
+        for (int backend : backends) {
+            if (backend != primary) {
+                progress.accept("restarting backend " + backend + ", a standby");
+                Reply reply = node.apply(Order.of(Order.Kind.RESTART, backend));
+                if (!reply.succeeded()) {
+                    throw StepFailure.of(
+                            "the restart has stopped at backend "
+                                    + backend
+                                    + ": "
+                                    + reply.failure());
+                }
+                awaitStandby(backend, primary);
+            }
+        }
+    }
+
+    private void awaitStandbys(int primary) throws StepFailure {
+        for (int backend : backends) {
+            if (backend != primary) {
+                awaitStandby(backend, primary);
+            }
+        }
+    }
+
+    /// Waits until a standby has replayed what the primary has written so far, and its node has attached it.
+    private void awaitStandby(int backend, int primary) throws StepFailure {
+        long goal = look(primary).report().position().offset();
+        boolean back =
+                Waits.until(
+                        CATCH_UP,
+                        _ -> PAUSE,
+                        () -> {
+                            Reply reply = look(backend);
+                            Report report = reply.report();
+                            if (!report.trouble().isNone() && !report.streamsFrom(primary)) {
+                                throw StepFailure.of(
+                                        "the restart has stopped at backend "
+                                                + backend
+                                                + ": "
+                                                + report.trouble());
+                            }
+                            return report.isDelayedStandby()
+                                    || (!reply.busy()
+                                            && report.streamsFrom(primary)
+                                            && report.server().replayed() >= goal);
+                        });
+        if (!back) {
+            throw StepFailure.of(
+                    "the restart has stopped, because backend "
+                            + backend
+                            + " has not caught up with backend "
+                            + primary
+                            + "; see pgwatchdog status");
+        }
+    }
+
+    private Reply look(int backend) {
+        return node.apply(Order.of(Order.Kind.LOOK, backend));
+    }
+}

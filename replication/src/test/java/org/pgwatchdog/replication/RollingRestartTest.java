@@ -1,0 +1,85 @@
+package org.pgwatchdog.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.pgwatchdog.replication.rules.FailoverLimits;
+import org.pgwatchdog.replication.rules.SynchronousMode;
+import org.pgwatchdog.replication.rules.Trouble;
+
+/// Real servers that get new settings, and that have a logical replication slot for some time.
+@Execution(ExecutionMode.CONCURRENT)
+class RollingRestartTest {
+    private final List<String> progress = new ArrayList<>();
+
+    private Reply restart(Trio trio, boolean dryRun) {
+        progress.clear();
+        return new RollingRestart(List.of(0, 1, 2), trio.node(1)::carryOut, progress::add)
+                .run(false, dryRun);
+    }
+
+    private static void configure(Trio trio, String servers, String line) throws Exception {
+        trio.sh(
+                "for file in d[%s]/postgresql.conf; do echo \"%s\" >>$file; done"
+                        .formatted(servers, line));
+    }
+
+    @Test
+    void oneLimitIsLoweredAndAnotherIsRaised() throws Exception {
+        Trio created = new Trio();
+        created.limits = new FailoverLimits(-1, Duration.ZERO, SynchronousMode.ON);
+        try (Trio trio = created.form()) {
+            configure(trio, "01", "max_connections = 50");
+            assertThat(restart(trio, false).failure().toString())
+                    .contains("max_connections = '50' on backend 0 and 1, '100' on backend 2");
+
+            configure(trio, "2", "max_connections = 50");
+            configure(trio, "012", "max_prepared_transactions = 5");
+            assertThat(restart(trio, false).text()).endsWith("backend 0 is still the primary");
+            assertThat(progress).contains("to be applied: max_connections = '50'");
+            for (int id = 0; id < 3; id++) {
+                assertThat(trio.sql(id, "SHOW max_connections; SHOW max_prepared_transactions"))
+                        .isEqualTo("50\n5");
+            }
+            assertThat(trio.attached).hasSize(3);
+            assertThat(trio.maintenance).isFalse();
+
+            configure(trio, "012", "shared_preload_libraries = 'not_installed'");
+            assertThat(restart(trio, false).failure().toString())
+                    .contains("stopped at backend 1", "not_installed");
+            trio.sql(0, "INSERT INTO written VALUES (1)");
+        }
+    }
+
+    @Test
+    void aLogicalSlotIsNamedBeforeAndAfterASwitchover() throws Exception {
+        try (Trio trio = new Trio("wal_level = logical").form()) {
+            trio.sql(0, "SELECT pg_create_logical_replication_slot('cdc', 'pgoutput')");
+            assertThat(trio.awaitWarning(0, Trouble.Code.LOGICAL_SLOT_AT_RISK).cause())
+                    .contains("slot cdc");
+            assertThat(restart(trio, true).failure()).isEqualTo(Trouble.NONE);
+            assertThat(progress.getLast())
+                    .contains("without a switchover", "logical replication slot");
+
+            assertThat(trio.leader().carryOut(Order.of(Order.Kind.SWITCH_OVER, -1, 1)).failure())
+                    .isEqualTo(Trouble.NONE);
+            assertThat(trio.events)
+                    .anyMatch(event -> event.contains("lacks the logical replication slot cdc"));
+            assertThat(trio.awaitWarning(0, Trouble.Code.LOGICAL_SLOT_LEFT).remedy())
+                    .contains("pg_drop_replication_slot('cdc')");
+            trio.sql(0, "SELECT pg_drop_replication_slot('cdc')");
+
+            trio.awaitFollowing(0, 2);
+            configure(trio, "012", "max_connections = 120");
+            assertThat(restart(trio, false).text()).matches(".*backend [02] is the primary now");
+            for (int id = 0; id < 3; id++) {
+                assertThat(trio.sql(id, "SHOW max_connections")).isEqualTo("120");
+            }
+        }
+    }
+}
