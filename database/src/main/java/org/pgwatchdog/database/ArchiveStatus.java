@@ -40,6 +40,22 @@ public record ArchiveStatus(DataDirectory data) {
         return end.timeline() == position.timeline() && position.offset() <= end.offset();
     }
 
+    /// The complete segments in `pg_wal` that belong to the parent of a timeline, the newest first, whatever their status is.
+    public List<String> segmentsOfParent(long timeline) throws IOException {
+        List<WalPosition> ancestors = TimelineHistory.read(data, timeline);
+        List<String> found = new ArrayList<>();
+        for (Path entry : Disk.list(data.path().resolve("pg_wal"))) {
+            String name = Disk.name(entry);
+            if (!ancestors.isEmpty()
+                    && SEGMENT.matcher(name).matches()
+                    && end(name).filter(end -> includes(ancestors.getLast(), end)).isPresent()) {
+                found.add(name);
+            }
+        }
+        found.sort(Comparator.reverseOrder());
+        return found;
+    }
+
     /// The waiting files that end at or before an LSN, the oldest first.
     public List<String> readyUpTo(long lsn) throws IOException {
         return ready().stream()

@@ -101,6 +101,15 @@ public final class WalArchive {
         }
     }
 
+    /// Whether `restore_command` finds this file in the archive.
+    public boolean contains(Settings settings, String name, Duration limit) throws IOException {
+        try {
+            return restore(settings, name, limit);
+        } finally {
+            Files.deleteIfExists(data.path().resolve(RESTORED));
+        }
+    }
+
     /// The uncompressed file that the command has refused to overwrite, if it is on this host.
     private Optional<Path> localFile(String command, String name) {
         Matcher test = OVERWRITE_TEST.matcher(command);

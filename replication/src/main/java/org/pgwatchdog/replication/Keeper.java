@@ -42,9 +42,11 @@ final class Keeper implements AutoCloseable {
     private final Slots slots;
     private final int backend;
     private final boolean eligible;
+    private final List<Integer> others;
     private final Upkeep upkeep;
     private final Repairs repairs;
     private final Optional<ArchiveBacklog> backlog;
+    private final Optional<InheritedWal> inherited;
     private final BooleanSupplier responsible;
     private final Thread thread;
     private final long started = System.nanoTime();
@@ -72,6 +74,7 @@ final class Keeper implements AutoCloseable {
         this.slots = plan.slots();
         this.backend = database.member().backend();
         this.eligible = limits.isEligible(backend);
+        this.others = plan.backends().stream().filter(id -> id != backend).toList();
         this.upkeep =
                 new Upkeep(
                         backend,
@@ -82,6 +85,10 @@ final class Keeper implements AutoCloseable {
                         limits);
         this.repairs = new Repairs(plan, database, databases, cluster);
         this.backlog = database.local().map(ArchiveBacklog::new);
+        this.inherited =
+                database.local()
+                        .map(server ->
+                                new InheritedWal(server.data(), text -> repairs.tell(false, text)));
         this.thread = Thread.ofPlatform().daemon().name("keeper-" + backend).unstarted(this::run);
     }
 
@@ -129,7 +136,9 @@ final class Keeper implements AutoCloseable {
 
     private Report withBacklog(Report report) {
         return report.with(
-                report.details().with(backlog.map(ArchiveBacklog::warning).orElse(Trouble.NONE)));
+                report.details()
+                        .with(backlog.map(ArchiveBacklog::warning).orElse(Trouble.NONE))
+                        .with(inherited.map(InheritedWal::warning).orElse(Trouble.NONE)));
     }
 
     private void run() {
@@ -172,6 +181,8 @@ final class Keeper implements AutoCloseable {
         tellNewWarnings(withBacklog(own));
         if (view.inTouch() && own.streamsFrom(view.primary())) {
             backlog.ifPresent(it -> it.advance(own.timeline()));
+        } else if (own.is(Report.State.PRIMARY) && database.wasToldToPromote() && isAnyHostLost()) {
+            inherited.ifPresent(it -> it.begin(own.timeline()));
         }
         if (!maintenance || own.streamsFrom(view.primary())) {
             repairs.removeStartOverrides(own, source.history());
@@ -189,6 +200,11 @@ final class Keeper implements AutoCloseable {
         } else if (step != Upkeep.Step.REST && !closed) {
             take(step, basis);
         }
+    }
+
+    /// A former primary whose host is alive archives its own WAL, and two hosts should not store the same file at once.
+    private boolean isAnyHostLost() {
+        return others.stream().anyMatch(id -> !cluster.isHostAlive(id));
     }
 
     /// The record is read from a majority only before an attachment. An outdated local copy merely delays it until the copy is repaired.
@@ -267,6 +283,7 @@ final class Keeper implements AutoCloseable {
     public void close() {
         closed = true;
         backlog.ifPresent(ArchiveBacklog::close);
+        inherited.ifPresent(InheritedWal::close);
         boolean _ = Pace.until(REWIND_AT_END, () -> !rewinds);
         if (repairs.isFetching()) {
             // Ends pg_basebackup. Other programs go on: one may be starting PostgreSQL.

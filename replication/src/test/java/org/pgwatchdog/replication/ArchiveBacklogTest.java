@@ -46,6 +46,38 @@ class ArchiveBacklogTest {
     }
 
     @Test
+    void newPrimaryArchivesTheLastSegmentsOfALostOne() throws Exception {
+        String stalling = "test ! -e stalled && " + COPY;
+        try (Trio trio =
+                new Trio(
+                        "archive_mode = on",
+                        "archive_command = '" + stalling + "'",
+                        "restore_command = 'cp ../archive/%f %p'")) {
+            trio.sh("mkdir archive");
+            trio.form();
+            trio.until("an idle archiver", () -> ready(trio).isEmpty());
+            trio.sh("touch d0/stalled");
+            trio.useUpLog(2);
+            List<String> files = ready(trio);
+            assertThat(files).hasSize(2);
+            trio.until("the WAL on a standby", () -> trio.report(1).hasAllOf(trio.report(0)));
+            trio.stop(0, "immediate");
+            trio.loseForGood(0);
+
+            assertThat(trio.failOver(1).failure()).isEqualTo(Trouble.NONE);
+
+            trio.until(
+                    "the event",
+                    () ->
+                            trio.events.stream()
+                                    .anyMatch(it -> it.contains("has archived 2 WAL segments")));
+            for (String name : files) {
+                trio.sh("cmp archive/%1$s d0/pg_wal/%1$s".formatted(name));
+            }
+        }
+    }
+
+    @Test
     void segmentInTheArchiveCountsOnlyIfItsContentsAreTheSame() throws Exception {
         try (Trio trio = new Trio(ARCHIVING);
                 ArchiveBacklog backlog = new ArchiveBacklog(trio.server(0), LIMIT, PAUSE)) {
