@@ -14,31 +14,37 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.pgwatchdog.command.Account;
 import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.DebianCluster;
 
 /// Finds the data directories that the packages of PostgreSQL have made on this host.
 final class PostgresScan {
-    /// A server that runs.
+    private static final String DEBIAN = "etc/postgresql";
+    private static final Pattern PORT = Pattern.compile("(?m)^[ \\t]*port[ \\t=']+([0-9]{1,5})\\b");
+
+    /// A PostgreSQL server of this host.
     ///
     /// @param data its data directory, as the host sees it
     record Server(Path data, int port) {}
 
     private PostgresScan() {}
 
+    /// The servers that run.
+    ///
     /// @param root the directory of the host's files, `/` for this host
     static List<Server> running(Path root) throws IOException {
         Delegates delegates = Delegates.ofThisHost();
         Map<Path, Server> servers = new TreeMap<>();
-        Path debian = root.resolve("etc/postgresql");
+        Path debian = root.resolve(DEBIAN);
         Path redHat = root.resolve("var/lib/pgsql");
         for (Path place : List.of(debian, redHat)) {
             Optional<Account> user = delegates.forServer(place);
             Account.Work<List<Path>, IOException> search =
                     place.equals(debian) ? () -> ofDebian(place) : () -> ofRedHat(root, place);
             for (Path data : Delegates.as(user, search)) {
-                Path onDisk = root.resolve(Path.of("/").relativize(data));
+                Path onDisk = onDisk(root, data);
                 Optional<Account> owner = delegates.forServer(onDisk);
                 // One user's file must not make setup act as another user.
                 if (user.isEmpty() || user.equals(owner)) {
@@ -48,6 +54,59 @@ final class PostgresScan {
             }
         }
         return List.copyOf(servers.values());
+    }
+
+    /// The data directory of the only server that has this port, unless it is the configured directory. A stopped Debian cluster
+    /// counts only if no server runs at the port, and the configured directory is gone or belongs to another Debian cluster.
+    static Optional<Path> otherThan(Optional<Path> configured, String port, Path root)
+            throws IOException {
+        Delegates delegates = Delegates.ofThisHost();
+        Optional<Path> present = configured.filter(Path::isAbsolute).map(it -> onDisk(root, it));
+        if (present.isPresent()) {
+            OptionalInt own =
+                    Delegates.as(delegates.forServer(present.get()), () -> port(present.get()));
+            if (own.isPresent() && Integer.toString(own.getAsInt()).equals(port)) {
+                return Optional.empty();
+            }
+        }
+        List<Path> found = at(port, running(root));
+        if (found.isEmpty()) {
+            Path place = root.resolve(DEBIAN);
+            List<Server> clusters =
+                    Delegates.as(delegates.forServer(place), () -> debianClusters(place));
+            boolean isKnown =
+                    clusters.stream().anyMatch(it -> configured.equals(Optional.of(it.data())));
+            found = isKnown || present.filter(Files::exists).isEmpty() ? at(port, clusters) : found;
+        }
+        return (found.size() == 1 ? Optional.of(found.getFirst()) : Optional.<Path>empty())
+                .filter(data -> !configured.equals(Optional.of(data)));
+    }
+
+    private static List<Path> at(String port, List<Server> servers) {
+        return servers.stream()
+                .filter(server -> Integer.toString(server.port()).equals(port))
+                .map(Server::data)
+                .toList();
+    }
+
+    private static Path onDisk(Path root, Path data) {
+        return root.resolve(Path.of("/").relativize(data));
+    }
+
+    /// `pg_createcluster` always writes the port into postgresql.conf.
+    private static List<Server> debianClusters(Path place) throws IOException {
+        List<Server> servers = new ArrayList<>();
+        for (Path file : find(place, "postgresql.conf")) {
+            Optional<Path> data = DebianCluster.dataDirectoryIn(file);
+            if (data.isPresent()) {
+                PORT.matcher(FileChange.read(file))
+                        .results()
+                        .map(line -> new Server(data.get(), Integer.parseInt(line.group(1))))
+                        .reduce((_, later) -> later)
+                        .ifPresent(servers::add);
+            }
+        }
+        return servers;
     }
 
     private static List<Path> ofDebian(Path place) throws IOException {

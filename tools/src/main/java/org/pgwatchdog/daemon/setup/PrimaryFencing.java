@@ -1,6 +1,7 @@
 package org.pgwatchdog.daemon.setup;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -138,5 +139,26 @@ record PrimaryFencing(Configuration conf, Host host, SetupRequest request, List<
             changes.add(FileChange.of(file, dropIn.text(), new FileChange.Access.Open()));
         }
         return changes;
+    }
+
+    /// The files of the same kind for other units, such as the unit of the version before a major upgrade. If one of them named
+    /// the same data directory, pgwatchdog could start the wrong unit.
+    List<Path> replacedBy(List<FileChange> current) throws IOException {
+        Path units = request.root().resolve("etc/systemd/system");
+        List<Path> replaced = new ArrayList<>();
+        if (current.isEmpty() || !Files.isDirectory(units)) {
+            return replaced;
+        }
+        try (DirectoryStream<Path> found =
+                Files.newDirectoryStream(units, "*postgres*.service.d")) {
+            for (Path directory : found) {
+                Path file = directory.resolve("pgwatchdog.conf");
+                if (current.stream().map(FileChange::file).noneMatch(file::equals)
+                        && FileChange.read(file).contains(FenceDropIn.SCRIPT)) {
+                    replaced.add(file);
+                }
+            }
+        }
+        return replaced;
     }
 }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.pgwatchdog.bridge.conf.FailoverLimitSettings;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
 import org.pgwatchdog.bridge.conf.SynchronousSetting;
@@ -155,19 +156,26 @@ final class ReplicationLines {
         }
     }
 
-    /// Each node needs to know only that of its own host.
+    /// Each node needs to know only that of its own host. After a major upgrade, another server has the backend's port.
     private void dataDirectories(OwnFile own) throws IOException {
         for (int id = 0; id < BackendStatuses.BACKENDS_MAX; id++) {
+            if (!conf.isBackendOn(host, id)) {
+                continue;
+            }
             String key = "backend_data_directory" + id;
-            if (conf.isBackendOn(host, id) && conf.text(key).isEmpty()) {
-                String port = conf.text("backend_port" + id).orElse("").strip();
-                PostgresScan.running(request.root()).stream()
-                        .filter(server -> Integer.toString(server.port()).equals(port))
-                        .forEach(server ->
-                                own.add(
-                                        key,
-                                        server.data().toString(),
-                                        "where the PostgreSQL at port " + port + " has its files"));
+            String port = conf.text("backend_port" + id).orElse("").strip();
+            Optional<Path> configured = conf.text(key).map(Path::of);
+            Optional<Path> found = PostgresScan.otherThan(configured, port, request.root());
+            if (found.isEmpty()) {
+                continue;
+            }
+            if (configured.isPresent() && conf.ownValue(key).isEmpty()) {
+                forPool.put(key, found.get().toString());
+            } else {
+                own.require(
+                        key,
+                        found.get().toString(),
+                        "where the PostgreSQL at port " + port + " has its files");
             }
         }
     }

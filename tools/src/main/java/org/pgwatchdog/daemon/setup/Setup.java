@@ -34,6 +34,8 @@ public final class Setup {
     private final List<FileChange> files = new ArrayList<>();
     private final Optional<Account> reader;
     private Optional<ShutdownUnit> shutdownUnit = Optional.empty();
+    private List<Path> obsolete = List.of();
+    private boolean changesUnits;
     private boolean poolIsReady;
 
     /// @param reader the user as whom the plan is made; empty if the process has not switched
@@ -132,7 +134,7 @@ public final class Setup {
             key.refuseToSplit(result.settings());
             refuseWhatTheServiceRefuses(result.settings());
         }
-        fence(fencing.files(result.settings()));
+        fence(fencing, result.settings());
         report.add("");
         poolFiles(result.settings(), login, replication.forPool());
         clientFiles(replication.clients(), nodes.get(node.id()), result.settings());
@@ -171,6 +173,8 @@ public final class Setup {
         List<SetupPlan.Action> actions = new ArrayList<>(postgres.actions());
         actions.replaceAll(action -> action.by(reader));
         shutdownUnit.ifPresent(actions::add);
+        obsolete.forEach(
+                file -> actions.add(() -> Files.deleteIfExists(file) ? "removed: " + file : ""));
         actions.add(key::announcement);
         return new SetupPlan(report, due, actions, next(postgres, result.settings()));
     }
@@ -194,9 +198,11 @@ public final class Setup {
         }
     }
 
-    private void fence(List<FileChange> units) throws IOException {
+    private void fence(PrimaryFencing fencing, WatchdogSettings settings) throws IOException {
+        List<FileChange> units = fencing.files(settings);
         for (FileChange unit : units) {
             if (!unit.isDone()) {
+                changesUnits = true;
                 report.add("for PostgreSQL's unit, in " + unit.file() + ":");
                 new String(unit.content(), StandardCharsets.UTF_8)
                         .lines()
@@ -205,6 +211,9 @@ public final class Setup {
             }
             files.add(unit);
         }
+        obsolete = changesUnits ? fencing.replacedBy(units) : List.of();
+        obsolete.forEach(
+                file -> report.add(file + ": to be removed, because that unit starts no backend"));
     }
 
     /// Files that were copied from another host may have its node id, and be closed to all but root.

@@ -128,6 +128,38 @@ class SetupDefaultsTest {
         assertThat(root.resolve(WANTS)).doesNotExist();
     }
 
+    @Test
+    void followsTheBackendsPortToTheServerOfANewMajorVersion() throws IOException {
+        Files.delete(root.resolve("var/lib/pgsql/data/postmaster.pid"));
+        Path oldProcess = debianCluster(15, 5432);
+        setup(0, THREE, PRIMARY);
+        String dropIn = "etc/systemd/system/postgresql@%d-main.service.d/pgwatchdog.conf";
+        assertThat(root.resolve(dropIn.formatted(15))).exists();
+
+        debianCluster(15, 5433);
+        Files.delete(oldProcess);
+        Path newProcess = debianCluster(18, 5432);
+        String running = setup(0, "--dry-run");
+        Files.delete(newProcess);
+
+        assertThat(List.of(running, setup(0)))
+                .allMatch(it ->
+                        it.contains("backend_data_directory0 = '/var/lib/postgresql/18/main'"));
+        assertThat(pool).content().doesNotContain("directory0 = '/var/lib/postgresql/15/main'");
+        assertThat(root.resolve(dropIn.formatted(18))).content().contains("/postgresql/18/main");
+        assertThat(root.resolve(dropIn.formatted(15))).doesNotExist();
+        assertThat(setup(0)).doesNotContain("written:", "removed:");
+    }
+
+    /// @return its `postmaster.pid`
+    private Path debianCluster(int version, int port) throws IOException {
+        String data = "var/lib/postgresql/" + version + "/main";
+        write(
+                "etc/postgresql/" + version + "/main/postgresql.conf",
+                "data_directory = '/" + data + "'\nport = " + port + "\t# a comment\n");
+        return write(data + "/postmaster.pid", "77\n/" + data + "\n1\n" + port + "\n/tmp\n*\n");
+    }
+
     /// @return what it has printed
     private String setup(int exitCode, String... options) {
         Stream<String> common =
