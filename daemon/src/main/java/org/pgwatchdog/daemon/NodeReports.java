@@ -80,7 +80,9 @@ record NodeReports(
 
     /// Runs `pgwatchdog doctor` for this node; blocks.
     ControlAnswer examine(ControlRequest.Doctor request) {
-        return Tools.load().examine(options, request);
+        // Requested first, so that it does not compete with the checks for the CPU.
+        CompletableFuture<String> status = status().thenApply(StatusDocument::toJson);
+        return Tools.load().examine(options, request, status);
     }
 
     /// Writes the flight recorder to a new file.

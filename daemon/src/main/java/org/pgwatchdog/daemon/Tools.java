@@ -1,6 +1,7 @@
 package org.pgwatchdog.daemon;
 
 import java.util.ServiceLoader;
+import java.util.concurrent.Future;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.wiring.RunOptions;
@@ -14,7 +15,8 @@ public interface Tools {
     /// Runs the checks of `pgwatchdog doctor` inside the service. Blocks.
     ///
     /// @param options the options with which the service was started
-    ControlAnswer examine(RunOptions options, ControlRequest.Doctor request);
+    /// @param status the service's status as JSON
+    ControlAnswer examine(RunOptions options, ControlRequest.Doctor request, Future<String> status);
 
     /// Loads the tools.
     ///

@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.cli;
 
+import java.util.concurrent.Future;
 import org.pgwatchdog.daemon.Tools;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
@@ -14,7 +15,8 @@ public final class InstalledTools implements Tools {
     }
 
     @Override
-    public ControlAnswer examine(RunOptions options, ControlRequest.Doctor request) {
-        return Examination.answer(options, request);
+    public ControlAnswer examine(
+            RunOptions options, ControlRequest.Doctor request, Future<String> status) {
+        return Examination.answer(options, request, status);
     }
 }

@@ -40,15 +40,6 @@ public record LocalDaemon(Path socket) {
                         settings.cluster().localAddress().wdPort()));
     }
 
-    public State state() {
-        try {
-            ask(new ControlRequest.Status());
-            return State.RUNS;
-        } catch (IOException failed) {
-            return stateAfter(failed);
-        }
-    }
-
     /// What it means that a request has failed.
     public State stateAfter(IOException failed) {
         if (!(failed instanceof ControlClient.UnreachableException)) {

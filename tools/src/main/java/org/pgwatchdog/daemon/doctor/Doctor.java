@@ -7,12 +7,14 @@ import java.util.List;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.VipMethod;
 import org.pgwatchdog.core.model.NodeAddress;
+import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.doctor.aws.AwsChecks;
 import org.pgwatchdog.daemon.doctor.aws.AwsSubject;
 import org.pgwatchdog.daemon.doctor.check.Check;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
 import org.pgwatchdog.daemon.doctor.check.CheckRun;
+import org.pgwatchdog.daemon.doctor.host.DaemonView;
 import org.pgwatchdog.daemon.doctor.host.HostChecks;
 import org.pgwatchdog.daemon.doctor.host.NodeSubject;
 import org.pgwatchdog.daemon.wiring.AwsWiring;
@@ -36,8 +38,12 @@ public record Doctor(
     ///
     /// @param fix whether to repair problems whose repair is harmless
     public List<CheckFinding> examine(boolean fix) throws InterruptedException {
+        return examine(fix, DaemonView.asking(LocalDaemon.of(subject.settings()), limit));
+    }
+
+    List<CheckFinding> examine(boolean fix, DaemonView daemon) throws InterruptedException {
         var time = new TimeBudget(limit);
-        var checks = new ArrayList<>(HostChecks.of(subject));
+        var checks = new ArrayList<>(HostChecks.of(subject, daemon));
         if (!isAws()) {
             checks.add(
                     Check.of(

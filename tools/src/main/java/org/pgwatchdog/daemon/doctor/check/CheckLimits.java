@@ -29,6 +29,9 @@ public final class CheckLimits {
     /// milliseconds each.
     public static final int METADATA = 22;
 
+    /// Time limit for the status of the daemon, in hundredths of the run: 5.6 s. The checks that need it use the rest.
+    public static final int DAEMON_STATUS = 60;
+
     /// The time after which an unanswered connection attempt counts as filtered.
     public static final Duration CONNECT_MAX = Duration.ofSeconds(3);
 

@@ -13,13 +13,12 @@ import java.util.TreeMap;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.engine.BackendRole;
 import org.pgwatchdog.bridge.health.BackendSighting;
-import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.Result;
 
 /// `backend-status`: the cluster has a primary, and no backend that could serve is left out.
-record BackendStatusCheck(WatchdogSettings settings, LocalDaemon daemon) {
+record BackendStatusCheck(WatchdogSettings settings, DaemonView daemon) {
 
     List<CheckFinding> look() {
         Optional<Status> status = daemon.status();

@@ -8,12 +8,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 
 /// `delegate-ip`: all nodes that the running daemon knows have the same virtual IP.
-record DelegateIpCheck(WatchdogSettings settings, LocalDaemon daemon) {
+record DelegateIpCheck(WatchdogSettings settings, DaemonView daemon) {
     List<CheckFinding> look() {
         String here = settings.vip().delegateIp().orElse("");
         return finding(here, daemon.status().map(Status::vip)).alone();

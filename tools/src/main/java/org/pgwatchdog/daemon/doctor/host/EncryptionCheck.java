@@ -11,7 +11,6 @@ import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.PeerTlsMode;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.model.NodeAddress;
-import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.doctor.check.Check;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.peer.KnownPeers;
@@ -20,7 +19,7 @@ import org.pgwatchdog.daemon.peer.KnownPeers;
 final class EncryptionCheck {
     private EncryptionCheck() {}
 
-    static Check of(WatchdogSettings settings, LocalDaemon daemon) {
+    static Check of(WatchdogSettings settings, DaemonView daemon) {
         return Check.when(
                 !settings.auth().key().isEmpty()
                         && settings.peers().protocol() == WatchdogSettings.Protocol.V4
@@ -30,7 +29,7 @@ final class EncryptionCheck {
                 _ -> look(settings, daemon).alone());
     }
 
-    private static CheckFinding look(WatchdogSettings settings, LocalDaemon daemon) {
+    private static CheckFinding look(WatchdogSettings settings, DaemonView daemon) {
         if (daemon.status().isEmpty()) {
             return skipped("needs the running daemon, which knows the other nodes");
         }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.model.LostReason;
-import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.Check;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
@@ -22,7 +21,7 @@ final class HeartbeatsCheck {
 
     private HeartbeatsCheck() {}
 
-    static Check of(WatchdogSettings settings, LocalDaemon daemon) {
+    static Check of(WatchdogSettings settings, DaemonView daemon) {
         return Check.when(
                 settings.lifecheck().method() == WatchdogSettings.LifecheckMethod.HEARTBEAT
                         && !settings.heartbeat().destinations().isEmpty(),

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.Check;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
@@ -20,11 +19,10 @@ public final class HostChecks {
     private HostChecks() {}
 
     /// All checks, in the order of the report.
-    public static List<Check> of(NodeSubject subject) {
+    public static List<Check> of(NodeSubject subject, DaemonView daemon) {
         WatchdogSettings settings = subject.settings();
         var node = new NodeChecks(subject);
         var address = new LocalAddressChecks(subject);
-        var daemon = LocalDaemon.of(settings);
         var names = new WrittenNames(subject);
         var network = new NetworkChecks(settings);
         var pool = new PoolChecks(subject);
@@ -97,7 +95,7 @@ public final class HostChecks {
     }
 
     private static List<Check> databases(
-            WatchdogSettings settings, NetworkChecks network, LocalDaemon daemon) {
+            WatchdogSettings settings, NetworkChecks network, DaemonView daemon) {
         BridgeSettings bridge = settings.bridge();
         boolean hasBackends = bridge.backends().stream().anyMatch(BridgeSettings.Backend::isUsed);
         return List.of(

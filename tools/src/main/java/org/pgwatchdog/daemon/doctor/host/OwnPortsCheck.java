@@ -15,11 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.bridge.conf.Endpoint;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 
 /// `own-ports`: the ports that this node listens on are free, or its own daemon uses them.
-record OwnPortsCheck(WatchdogSettings settings, WrittenNames names, LocalDaemon daemon) {
+record OwnPortsCheck(WatchdogSettings settings, WrittenNames names, DaemonView daemon) {
     /// @param isNeeded whether the daemon does not start without it
     private record Port(
             String key, String protocol, Optional<String> host, int number, boolean isNeeded) {

@@ -15,14 +15,13 @@ import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.FormerDefaults;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.wiring.PoolProgram;
 
 /// `releases`: no node that the running daemon knows has a release with known problems, or takes a missing line for
 /// something else.
-record ReleasesCheck(NodeSubject subject, LocalDaemon daemon) {
+record ReleasesCheck(NodeSubject subject, DaemonView daemon) {
     List<CheckFinding> look() {
         WatchdogSettings settings = subject.settings();
         if (settings.peers().protocol() == WatchdogSettings.Protocol.V3) {

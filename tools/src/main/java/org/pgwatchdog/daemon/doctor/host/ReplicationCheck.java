@@ -15,7 +15,6 @@ import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.time.Task;
-import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.placement.BackendHosts;
@@ -26,7 +25,7 @@ import org.pgwatchdog.replication.Prerequisites;
 import org.pgwatchdog.replication.ReplicationPlan;
 
 /// `replication`: the PostgreSQL of this host can follow each of the others and be rewound, and no backend needs an operator.
-record ReplicationCheck(WatchdogSettings settings, LocalDaemon daemon) {
+record ReplicationCheck(WatchdogSettings settings, DaemonView daemon) {
     List<CheckFinding> look() {
         ReplicationPlan plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
         Optional<Status> status = daemon.status();
