@@ -96,9 +96,10 @@ public final class RollingRestart {
                 throw StepFailure.of(refusal + problem);
             }
             configured.put(one.backend(), reply.report());
-            Stream.of(reply.text().split(" ", -1))
-                    .filter(name -> !name.isEmpty())
-                    .forEach(changed::add);
+            changed.addAll(
+                    Stream.of(reply.text().split(" ", -1))
+                            .filter(name -> !name.isEmpty())
+                            .toList());
         }
         return new RestartPlan(primary, configured, changed);
     }

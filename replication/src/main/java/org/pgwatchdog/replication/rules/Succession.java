@@ -501,8 +501,8 @@ public final class Succession {
                                         .thenComparing(one -> one.backend() == promoted)
                                         .thenComparing(one -> !one.has(Flag.RELOAD_FAILS))
                                         .thenComparing(one -> one.backend() == wish.preferred())
-                                        .thenComparing(one -> limits.rankOf(one.backend()))
-                                        .thenComparing(one ->
+                                        .thenComparingInt(one -> limits.rankOf(one.backend()))
+                                        .thenComparingInt(one ->
                                                 -LogicalSlots.missingOn(one, wish.lastPrimary())
                                                         .size())
                                         .thenComparing(BY_LSN));
