@@ -18,7 +18,7 @@ final class HouseRulesTest {
                     "^\\s*(?:(?:public|private|protected|static|final|sealed|abstract)\\s+)*(class|record|enum|interface)\\s.*");
     private static final Pattern METHOD =
             Pattern.compile(
-                    "^(?: {4}| {8})(?!return|throw|else|new|case|if|for|while|switch|try)[\\w<@].*");
+                    "^(?: {4}| {8})(?!implements|return|throw|else|new|case|if|for|while|switch|try)[\\w<@].*");
 
     private static final Pattern VIRTUAL_THREAD = Pattern.compile("ofVirtual|VirtualThread");
     private static final Pattern OUTSIDE_THE_DAEMON =
