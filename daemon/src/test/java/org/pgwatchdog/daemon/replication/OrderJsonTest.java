@@ -48,7 +48,7 @@ class OrderJsonTest {
         String details =
                 """
                 'details':{'history':[{'timeline':1,'offset':500}],'upstream':0,'flags':['ISOLATED'],
-                  'settings':{'max_connections':'100'},'warnings':[]},'trouble'\
+                  'settings':{'max_connections':'100'},'warnings':[],'logicalSlots':[]},'trouble'\
                 """;
         String text = REPLY.replace("'trouble'", details);
 
