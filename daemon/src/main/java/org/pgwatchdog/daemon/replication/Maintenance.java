@@ -63,7 +63,8 @@ public final class Maintenance {
         } catch (IOException e) {
             return Reply.failed(-1, String.valueOf(e.getMessage()));
         }
-        cluster.tell(wanted, "maintenance mode is " + (wanted ? "on" : "off") + " on this node");
+        cluster.tell(
+                wanted, "this node has " + (wanted ? "entered" : "left") + " maintenance mode");
         return Reply.done(-1, "");
     }
 

@@ -311,6 +311,11 @@ final class NodeCluster implements Cluster {
 
     @Override
     public Reply inMaintenance(Supplier<Reply> step) {
+        if (!nodes().stream().allMatch(this::isReachable)) {
+            return Reply.failed(
+                    -1,
+                    "a restart of the primary without a switchover needs all nodes to be running");
+        }
         Reply result = maintenance.setEverywhere(true, false);
         if (result.succeeded()) {
             clients.holdAfterLogins(SWITCHOVER_HOLD);
