@@ -33,11 +33,10 @@ final class InstalledCluster implements AutoCloseable {
     /// The answer to the question of `setup` for the cluster's key.
     static final String KEY = "the key of all hosts of this cluster";
 
-    private static final Path PACKAGES = Path.of("target", "new-cluster");
     private static final Pattern PRIMARY = Pattern.compile("\n(\\d) +pg.:5432 +up +primary");
-    private static boolean packageIsBuilt;
 
     private final TestHosts network;
+    private final Path packages = BuiltPackages.directory();
     private final Path shared;
     private final List<SystemdHost> machines = new ArrayList<>();
 
@@ -49,7 +48,7 @@ final class InstalledCluster implements AutoCloseable {
 
     /// Boots the hosts. They have the packages `postgresql` and `pgpool2`, and no database cluster of their own yet.
     InstalledCluster(int count) throws IOException {
-        buildPackage();
+
         shared = Files.createTempDirectory(Path.of("target"), "shared-");
         Turn.takeDatabases();
         network = TestHosts.create(Layout.SWITCH, count, 0);
@@ -58,17 +57,6 @@ final class InstalledCluster implements AutoCloseable {
         } catch (AssertionError | RuntimeException e) {
             close();
             throw e;
-        }
-    }
-
-    /// With the property `itest.packaged`, the package that an earlier run has left is used.
-    private static synchronized void buildPackage() throws IOException {
-        if (!packageIsBuilt && !Boolean.getBoolean("itest.packaged")) {
-            Command.mustRun("rm", "-rf", PACKAGES.toString());
-            String output = Files.createDirectories(PACKAGES).toRealPath().toString();
-            List<String> build = List.of("../packaging/build", "--fast", "--output", output, "deb");
-            Command.run(Duration.ofMinutes(15), build).orThrow();
-            packageIsBuilt = true;
         }
     }
 
@@ -117,7 +105,7 @@ final class InstalledCluster implements AutoCloseable {
     String type(int id, String commands) {
         String script =
                 "exec 2>&1; cd /checkout/itest/%s; yes '%s' | {\n%s\n}"
-                        .formatted(PACKAGES, KEY, commands.replace("192.0.2.10", network.vip()));
+                        .formatted(packages, KEY, commands.replace("192.0.2.10", network.vip()));
         Command typed = machine(id).run(STEP, "bash", "-ec", script);
         System.out.printf("itest: pg%d# %s%n%s", id + 1, commands.strip() + "\n", typed.output());
         return typed.orThrow().output();

@@ -1,23 +1,16 @@
 package org.pgwatchdog.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.pgwatchdog.itest.InstalledCluster.STEP;
 import static org.pgwatchdog.itest.ProductionDatabase.DATA;
 import static org.pgwatchdog.itest.ProductionDatabase.TABLESPACE;
 import static org.pgwatchdog.itest.ProductionDatabase.UNIT;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,7 +22,6 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
-import org.pgwatchdog.itest.net.Layout;
 import org.pgwatchdog.itest.net.TestHosts;
 import org.pgwatchdog.itest.systemd.ManualPage;
 import org.pgwatchdog.itest.systemd.SystemdHost;
@@ -42,11 +34,11 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NewClusterIT {
-    private static final Duration STEP = Duration.ofMinutes(3);
     private static final String PASSWORD_FILE = "/etc/pgwatchdog/role_password";
     private static final List<Integer> ALL = List.of(0, 1, 2);
 
-    private final List<SystemdHost> machines = new ArrayList<>();
+    private InstalledCluster cluster;
+    private List<SystemdHost> machines;
     private TestHosts hosts;
     private ProductionDatabase production;
     private boolean created;
@@ -54,41 +46,19 @@ class NewClusterIT {
 
     @BeforeAll
     void installDebian() throws IOException {
-        Path packages = Files.createDirectories(Path.of("target", "new-cluster")).toRealPath();
-        try (Stream<Path> old = Files.list(packages)) {
-            old.forEach(file -> assertThat(file.toFile().delete()).isTrue());
-        }
-        Command.run(
-                        Duration.ofMinutes(15),
-                        List.of(
-                                "../packaging/build",
-                                "--fast",
-                                "--output",
-                                packages.toString(),
-                                "deb"))
-                .orThrow();
-        Turn.takeDatabases();
-        hosts = TestHosts.create(Layout.SWITCH, ALL.size(), 0);
-        String names =
-                ALL.stream()
-                        .map(id -> hosts.host(id).address() + " pg" + (id + 1) + "\n")
-                        .collect(Collectors.joining());
-        for (int id : ALL) {
-            machines.add(SystemdHost.boot(hosts.host(id)));
-            machines.get(id).write("/etc/hosts", "127.0.0.1 localhost\n" + names);
-        }
+        cluster = new InstalledCluster(ALL.size());
+        machines = cluster.machines();
+        hosts = cluster.network();
         production = new ProductionDatabase(machines);
     }
 
     @AfterAll
     void close() {
-        machines.forEach(SystemdHost::close);
+        if (cluster != null) {
+            cluster.close();
+        }
         if (production != null) {
             production.close();
-        }
-        if (hosts != null) {
-            hosts.close();
-            Turn.giveDatabasesBack();
         }
     }
 
@@ -99,34 +69,17 @@ class NewClusterIT {
             return;
         }
         created = true;
-        List<String> commands =
-                new ManualPage("../README.md")
-                        .linesAfter("**A new cluster**").stream()
-                                .map(line -> line.replace("192.0.2.10", hosts.vip()))
-                                .toList();
+        List<String> commands = new ManualPage("../README.md").linesAfter("**A new cluster**");
         assertThat(commands.size() * ALL.size()).isBetween(1, 9);
-        // The primary need not be the first.
-        for (int id : List.of(2, 0, 1)) {
-            for (String command : commands) {
-                sh(
-                        id,
-                        "cd /checkout/itest/target/new-cluster; echo 'of all three' | { "
-                                + command
-                                + "; }");
-            }
-        }
 
-        awaitCluster(0);
+        // The primary need not be the first.
+        cluster.followReadme(List.of(2, 0, 1));
+        cluster.awaitCluster(0);
         production.useArchive(1);
         production.useArchive(2);
-
-        machines.get(0)
-                .runAs(
-                        "postgres",
-                        "psql",
-                        "-c",
-                        "CREATE USER app PASSWORD 'secret'; CREATE TABLE written (n int PRIMARY KEY) TABLESPACE fast; GRANT ALL ON written TO app")
-                .orThrow();
+        cluster.sql(
+                0,
+                "CREATE USER app PASSWORD 'secret'; CREATE TABLE written (n int PRIMARY KEY) TABLESPACE fast; GRANT ALL ON written TO app");
         write();
     }
 
@@ -135,10 +88,9 @@ class NewClusterIT {
     void commandsOfTheReadmeMakeAPrimaryAndTwoStandbys() {
         assertThat(machines.get(1).run(STEP, "pgwatchdog", "doctor").output())
                 .containsPattern("\nreplication +ok")
-                .containsPattern("\nroles +ok")
-                .contains("wd_authkey is weak");
+                .containsPattern("\nroles +ok");
         production.assertHostFilesAreUnchanged();
-        awaitStatus(status -> status.contains("no acknowledged commit would be lost"));
+        cluster.awaitStatus(status -> status.contains("no acknowledged commit would be lost"));
     }
 
     @Test
@@ -148,7 +100,7 @@ class NewClusterIT {
                 .write(
                         "/tmp/roots.crt",
                         ALL.stream()
-                                .map(id -> sh(id, "cat /etc/pgpool2/pgpool-server.crt"))
+                                .map(id -> cluster.sh(id, "cat /etc/pgpool2/pgpool-server.crt"))
                                 .collect(Collectors.joining()));
         String verified = hosts.vip() + " sslmode=verify-full sslrootcert=/tmp/roots.crt";
         machines.get(0).runAs("postgres", "psql", "-c", "CREATE USER web PASSWORD 'old'").orThrow();
@@ -177,13 +129,13 @@ class NewClusterIT {
     @Test
     @Order(3)
     void privilegedRoleCannotLogInThroughPgpool() {
-        String password = sh(1, "cat " + PASSWORD_FILE).strip();
+        String password = cluster.sh(1, "cat " + PASSWORD_FILE).strip();
         assertThat(logIn("pg1", 5432, "pgwatchdog", password).exit()).isZero();
-        sh(
+        cluster.sh(
                 1,
                 "cd /etc/pgpool2; cp -p pool_passwd pool_hba.conf /tmp; echo app:TEXTsecret >>pool_passwd");
         for (String method : List.of("trust", "password")) {
-            sh(
+            cluster.sh(
                     1,
                     "echo host all all 0.0.0.0/0 "
                             + method
@@ -200,19 +152,21 @@ class NewClusterIT {
                     .as(method)
                     .containsPattern("failed to authenticate|authentication failed");
         }
-        sh(1, "cd /tmp; cp -p pool_passwd pool_hba.conf /etc/pgpool2; systemctl reload pgpool2");
+        cluster.sh(
+                1,
+                "cd /tmp; cp -p pool_passwd pool_hba.conf /etc/pgpool2; systemctl reload pgpool2");
     }
 
     /// The later steps fail over, rewind, copy and restart with the new key and password.
     @Test
     @Order(4)
     void keyAndPasswordChangeWhileAClientWrites() {
-        String old = sh(0, "cat " + PASSWORD_FILE).strip();
+        String old = cluster.sh(0, "cat " + PASSWORD_FILE).strip();
         Command split = machines.get(1).run(STEP, "pgwatchdog", "setup", "--authkey", "another");
         assertThat(split.errors()).contains("run pgwatchdog change-key");
 
         String output =
-                sh(
+                cluster.sh(
                         2,
                         """
                         insert() { psql -Xq 'host=%s port=9999 user=app password=secret dbname=postgres' \\
@@ -224,23 +178,28 @@ class NewClusterIT {
                                 .formatted(hosts.vip()));
 
         String key = output.lines().toList().getLast().strip();
-        ALL.forEach(id -> assertThat(sh(id, "cat /etc/pgwatchdog/authkey")).isEqualTo(key + "\n"));
+        ALL.forEach(id ->
+                assertThat(cluster.sh(id, "cat /etc/pgwatchdog/authkey")).isEqualTo(key + "\n"));
         // As on a host that is added later.
         String derived =
-                sh(0, "printf 'password of pgwatchdog' | openssl dgst -r -sha256 -hmac " + key)
+                cluster.sh(
+                                0,
+                                "printf 'password of pgwatchdog' | openssl dgst -r -sha256 -hmac "
+                                        + key)
                         .split(" ", -1)[0];
         assertThat(logIn("pg1", 5432, "pgwatchdog", derived).exit()).isZero();
         assertThat(logIn("pg1", 5432, "pgwatchdog", old).errors())
                 .contains("password authentication failed");
-        assertThat(sh(2, "cat " + DATA + "/pgwatchdog.pgpass")).contains(derived);
-        assertThat(primary()).isZero();
+        assertThat(cluster.sh(2, "cat " + DATA + "/pgwatchdog.pgpass")).contains(derived);
+        assertThat(cluster.primary()).isZero();
 
         assertThat(machines.get(2).run(STEP, "pgwatchdog", "doctor").output())
                 .containsPattern("\nauthkey +ok")
                 .contains("pgwatchdog setup --update-roles");
-        String next = sh(2, "pgwatchdog setup --update-roles").replaceFirst("(?s).*\nnext: ", "");
-        sh(2, next);
-        awaitCluster(0);
+        String next =
+                cluster.sh(2, "pgwatchdog setup --update-roles").replaceFirst("(?s).*\nnext: ", "");
+        cluster.sh(2, next);
+        cluster.awaitCluster(0);
         assertThat(machines.get(2).run(STEP, "pgwatchdog", "doctor").output())
                 .containsPattern("\nbackend-logins +ok")
                 .contains("DROP ROLE pgwatchdog_check_");
@@ -252,16 +211,23 @@ class NewClusterIT {
                 .run("psql", "-Xw", login.formatted(host, port, user, password), "-c", "SELECT 1");
     }
 
+    /// The failover also shows that maintenance mode has ended on all nodes.
     @Test
     @Order(5)
     void killedPrimaryIsReplacedAndComesBackInItsUnit() {
+        cluster.sh(2, "pgwatchdog maintenance on");
+        cluster.sh(0, "systemctl restart " + UNIT);
+        assertThat(cluster.sql(0, "SELECT pg_is_in_recovery()")).isEqualTo("f");
+        cluster.awaitCluster(0);
+        cluster.sh(1, "pgwatchdog maintenance off");
+        write();
         awaitRows();
 
-        sh(0, "systemctl kill -s KILL " + UNIT);
+        cluster.sh(0, "systemctl kill -s KILL " + UNIT);
 
-        awaitStatus(status -> status.matches("(?s).*\n[12] +pg.:5432 +up +primary .*"));
+        cluster.awaitSuccessorOf(0);
         write();
-        awaitCluster(primary());
+        cluster.awaitCluster(cluster.primary());
         assertThat(machines.get(0).property(UNIT, "ActiveState")).isIn("active", "activating");
         awaitRows();
     }
@@ -269,19 +235,19 @@ class NewClusterIT {
     @Test
     @Order(6)
     void switchoverOfABusyPrimaryWithAHangingArchiveLeavesNoGap() {
-        if (primary() == 0) {
-            sh(2, "pgwatchdog database switchover --to 1");
-            awaitCluster(1);
+        if (cluster.primary() == 0) {
+            cluster.sh(2, "pgwatchdog database switchover --to 1");
+            cluster.awaitCluster(1);
         }
-        int old = primary();
+        int old = cluster.primary();
         production.setArchiveHangs(old, true);
         production.makeBusy(old);
 
-        assertThat(sh(2, "pgwatchdog database switchover --to 0"))
+        assertThat(cluster.sh(2, "pgwatchdog database switchover --to 0"))
                 .startsWith("backend 0 is the primary now");
 
         write();
-        awaitCluster(0);
+        cluster.awaitCluster(0);
         awaitRows();
         assertThat(machines.get(1).run("pgwatchdog", "database", "switchover", "--to", "7").exit())
                 .isEqualTo(1);
@@ -293,7 +259,7 @@ class NewClusterIT {
     @Test
     @Order(7)
     void standbyWithAFullDiskIsNamedAndComesBackWhenThereIsRoom() {
-        sh(
+        cluster.sh(
                 2,
                 """
                 systemctl stop %1$s; mv %2$s/pg_wal /tmp/log; mkdir %2$s/pg_wal
@@ -309,28 +275,29 @@ class NewClusterIT {
                         "SELECT pg_logical_emit_message(false, '', ''), pg_switch_wal();".repeat(6))
                 .orThrow();
 
-        awaitStatus(status ->
+        cluster.awaitStatus(status ->
                 status.contains("pg_wal is full")
                         && status.matches("(?s).*\n2 +pg3:5432 +down .*"));
 
         write();
-        sh(2, "rm " + DATA + "/pg_wal/filler; mount -o remount,size=1g " + DATA + "/pg_wal");
-        sh(1, "pgwatchdog database follow 2");
-        awaitCluster(0);
+        cluster.sh(
+                2, "rm " + DATA + "/pg_wal/filler; mount -o remount,size=1g " + DATA + "/pg_wal");
+        cluster.sh(1, "pgwatchdog database follow 2");
+        cluster.awaitCluster(0);
         awaitRows();
     }
 
     @Test
     @Order(8)
     void emptyHostGetsACopy() {
-        sh(1, "systemctl stop " + UNIT + "; rm -r " + DATA + "/* " + TABLESPACE + "/*");
-        awaitStatus(status -> status.contains("pgwatchdog database copy 1"));
+        cluster.sh(1, "systemctl stop " + UNIT + "; rm -r " + DATA + "/* " + TABLESPACE + "/*");
+        cluster.awaitStatus(status -> status.contains("pgwatchdog database copy 1"));
 
-        assertThat(sh(0, "pgwatchdog database copy 1"))
+        assertThat(cluster.sh(0, "pgwatchdog database copy 1"))
                 .isEqualTo("backend 1 streams from backend 0\n");
 
         production.installHostFiles(1);
-        awaitCluster(0);
+        cluster.awaitCluster(0);
         awaitRows();
     }
 
@@ -340,18 +307,18 @@ class NewClusterIT {
     @Order(9)
     void primarysHostGoesDownUnannouncedAndThenAllDo() {
         String services = " pgwatchdog pgpool2 " + UNIT;
-        sh(0, "systemctl stop" + services);
-        awaitStatus(status -> status.matches("(?s).*\n[12] +pg.:5432 +up +primary .*"));
+        cluster.sh(0, "systemctl stop" + services);
+        cluster.awaitSuccessorOf(0);
         write();
-        sh(0, "systemctl start --no-block" + services);
-        awaitCluster(primary());
+        cluster.sh(0, "systemctl start --no-block" + services);
+        cluster.awaitCluster(cluster.primary());
         assertThat(machines.get(0).property(UNIT, "ActiveState")).isIn("active", "activating");
 
-        ALL.forEach(id -> sh(id, "systemctl stop" + services));
-        ALL.forEach(id -> sh(id, "systemctl start --no-block" + services));
+        ALL.forEach(id -> cluster.sh(id, "systemctl stop" + services));
+        ALL.forEach(id -> cluster.sh(id, "systemctl start --no-block" + services));
 
         write();
-        awaitCluster(primary());
+        cluster.awaitCluster(cluster.primary());
         awaitRows();
     }
 
@@ -359,34 +326,34 @@ class NewClusterIT {
     @Test
     @Order(10)
     void shutdownOfThePrimarysHostBeginsWithASwitchover() {
-        int old = primary();
-        sh(old, "systemctl restart pgwatchdog-shutdown");
-        awaitCluster(old);
+        int old = cluster.primary();
+        cluster.sh(old, "systemctl restart pgwatchdog-shutdown");
+        cluster.awaitCluster(old);
         machines.get(old)
                 .write(
                         "/run/systemd/system/stop-all.target",
                         "[Unit]\nDefaultDependencies=no\nRequires=shutdown.target\nAfter=shutdown.target\n");
 
-        sh(old, "systemctl start stop-all.target");
+        cluster.sh(old, "systemctl start stop-all.target");
 
         assertThat(machines.get(old).journal("pgwatchdog"))
                 .containsPattern("backend " + old + " is leaving: backend . is the primary now");
-        sh(old, "systemctl start --no-block postgresql pgpool2 pgwatchdog " + UNIT);
-        awaitStatus(status -> status.matches("(?s).*\n[^" + old + "] +pg.:5432 +up +primary .*"));
+        cluster.sh(old, "systemctl start --no-block postgresql pgpool2 pgwatchdog " + UNIT);
+        cluster.awaitSuccessorOf(old);
         write();
-        awaitCluster(primary());
+        cluster.awaitCluster(cluster.primary());
         awaitRows();
     }
 
     @Test
     @Order(11)
     void busyPrimaryThatCrashesWithUnsentWalIsRewound() {
-        int old = primary();
+        int old = cluster.primary();
         production.makeBusy(old);
         write();
         awaitRows();
 
-        sh(
+        cluster.sh(
                 old,
                 """
                 cd /; sql() { runuser -u postgres -- psql -XAtc "$1"; }
@@ -396,13 +363,13 @@ class NewClusterIT {
                 """
                         .formatted(UNIT));
 
-        awaitStatus(status -> status.matches("(?s).*\n[^" + old + "] +pg.:5432 +up +primary .*"));
+        cluster.awaitSuccessorOf(old);
         write();
-        awaitCluster(primary());
+        cluster.awaitCluster(cluster.primary());
         awaitRows();
-        assertThat(sh(old, "ls " + DATA + "/..")).contains("main.diverged-");
+        assertThat(cluster.sh(old, "ls " + DATA + "/..")).contains("main.diverged-");
         production.assertHostFilesAreUnchanged();
-        production.awaitArchiveWithoutGap(primary());
+        production.awaitArchiveWithoutGap(cluster.primary());
     }
 
     /// As the `failover_command` of a native watchdog, and a script after it.
@@ -410,7 +377,7 @@ class NewClusterIT {
     @Order(12)
     void commandsDoTheSameWithoutDaemons() {
         ALL.forEach(id ->
-                sh(
+                cluster.sh(
                         id,
                         "sed -i /^replication_synchronous/d /etc/pgwatchdog/pgwatchdog.conf; systemctl restart pgwatchdog"));
         Await.until(
@@ -418,11 +385,11 @@ class NewClusterIT {
                 STEP,
                 () ->
                         ALL.stream()
-                                .map(id -> sh(id, "cat " + DATA + "/postgresql.auto.conf"))
+                                .map(id -> cluster.sh(id, "cat " + DATA + "/postgresql.auto.conf"))
                                 .filter(text -> text.contains("synchronous_standby_names"))
                                 .findFirst());
-        awaitCluster(primary());
-        int old = primary();
+        cluster.awaitCluster(cluster.primary());
+        int old = cluster.primary();
         int next = (old + 1) % ALL.size();
         int third = (old + 2) % ALL.size();
         machines.get(old)
@@ -435,8 +402,8 @@ class NewClusterIT {
                 sed 's/^/*:*:*:pgwatchdog:/' /etc/pgwatchdog/role_password |
                     install -o postgres -m 600 /dev/stdin ~postgres/.pgpass
                 """;
-        ALL.forEach(id -> sh(id, pgpass + "systemctl stop pgpool2 pgwatchdog"));
-        sh(old, "systemctl kill -s KILL " + UNIT);
+        ALL.forEach(id -> cluster.sh(id, pgpass + "systemctl stop pgpool2 pgwatchdog"));
+        cluster.sh(old, "systemctl kill -s KILL " + UNIT);
 
         String promote = "promote --detached %d --old-primary %d --to %d";
         assertThat(database(third, promote.formatted(next, old, third))).contains("nothing to do");
@@ -452,52 +419,7 @@ class NewClusterIT {
     }
 
     private String database(int id, String words) {
-        return sh(id, "cd /; runuser -u postgres -- pgwatchdog database  " + words);
-    }
-
-    private int primary() {
-        Matcher line = Pattern.compile("\n(\\d) +pg.:5432 +up +primary").matcher(status());
-        assertThat(line.find()).as(status()).isTrue();
-        return Integer.parseInt(line.group(1));
-    }
-
-    private void awaitCluster(int primary) {
-        awaitStatus(status ->
-                ALL.stream()
-                        .map(id ->
-                                "(?s).*\n"
-                                        + id
-                                        + " +pg.:5432 +up +"
-                                        + (id == primary
-                                                ? "primary +\\d+ +writes"
-                                                : "standby +\\d+ +follows "
-                                                        + primary
-                                                        + " [^\n]*pgwatchdog_"
-                                                        + id)
-                                        + ".*")
-                        .allMatch(status::matches));
-    }
-
-    private void awaitStatus(Predicate<String> condition) {
-        Await.until(
-                "the status",
-                STEP,
-                () ->
-                        Optional.of(status())
-                                .filter(condition.negate())
-                                .map(status -> status + logs()));
-    }
-
-    private String status() {
-        return machines.get(1).run("pgwatchdog", "status").output();
-    }
-
-    private String logs() {
-        return machines.stream()
-                .map(machine ->
-                        machine.run("journalctl", "-o", "cat", "-n", "40", "-u", "pgwatchdog")
-                                .output())
-                .collect(Collectors.joining("\n---\n", "\n", ""));
+        return cluster.sh(id, "cd /; runuser -u postgres -- pgwatchdog database  " + words);
     }
 
     /// Adds one row through the virtual IP.
@@ -534,9 +456,5 @@ class NewClusterIT {
                                     .filter(answer -> !answer.output().strip().equals(expected))
                                     .map(answer -> answer.output() + answer.errors()));
         }
-    }
-
-    private String sh(int id, String script) {
-        return machines.get(id).run(STEP, "sh", "-ec", script).orThrow().output();
     }
 }

@@ -41,7 +41,6 @@ class PackageIT {
     /// For tests that run `packaging/build`, which works in one directory.
     static final String BUILD_LOCK = "packaging/build";
 
-    private static final Duration BUILD = Duration.ofMinutes(15);
     private static final Duration INSTALLATION = Duration.ofMinutes(3);
     private static final Duration START = Duration.ofSeconds(90);
     private static final String SERVICE = "pgwatchdog";
@@ -108,20 +107,7 @@ class PackageIT {
 
     @BeforeAll
     void build() throws IOException {
-        packages = Files.createDirectories(Path.of("target", "packages")).toRealPath();
-        try (Stream<Path> old = Files.list(packages)) {
-            old.forEach(file -> assertThat(file.toFile().delete()).isTrue());
-        }
-        Command.run(
-                        BUILD,
-                        List.of(
-                                "../packaging/build",
-                                "--fast",
-                                "--output",
-                                packages.toString(),
-                                "deb",
-                                "rpm"))
-                .orThrow();
+        packages = BuiltPackages.directory().toRealPath();
         hosts = TestHosts.create(Layout.SWITCH, 3, 0);
         watch = new VipWatch(hosts);
         StringBuilder pool = new StringBuilder(POOL);
