@@ -1,0 +1,136 @@
+package org.pgwatchdog.itest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.pgwatchdog.itest.InstalledCluster.STEP;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.Command;
+import org.pgwatchdog.itest.systemd.ManualPage;
+
+/// The procedure of docs/major-upgrade.md, and then the failover slots of docs/logical-replication.md with a real subscriber.
+///
+/// Debian 12 has no PostgreSQL 18. The property `itest.postgresql18` names the directory of an installation; without it,
+/// `micromamba` installs one from conda-forge.
+@Tag("night")
+class MajorUpgradeIT extends ProcedureScenario {
+    private static final String PAGE = "major-upgrade.md";
+    private static final String LOGICAL = "logical-replication.md";
+    private static final String SUBSCRIBER =
+            "runuser -u postgres -- psql -XAt -v ON_ERROR_STOP=1 -p 5440 ";
+
+    private static Path postgresql18() {
+        Path prefix =
+                Path.of(System.getProperty("itest.postgresql18", "target/postgresql-18"))
+                        .toAbsolutePath();
+        if (!Files.exists(prefix.resolve("bin/pg_upgrade"))) {
+            Command.run(
+                            Duration.ofMinutes(15),
+                            List.of(
+                                    "micromamba",
+                                    "create",
+                                    "-qy",
+                                    "-p",
+                                    prefix.toString(),
+                                    "-c",
+                                    "conda-forge",
+                                    "postgresql=18"))
+                    .orThrow();
+        }
+        return prefix;
+    }
+
+    @Test
+    @Order(1)
+    void version15IsUpgradedTo18() {
+        typeOnAll(PAGE, "if `SHOW data_checksums` says `on`:");
+        String install =
+                "mkdir /usr/lib/postgresql/18; mount --bind '"
+                        + postgresql18()
+                        + "' /usr/lib/postgresql/18";
+        cluster.backends().forEach(id -> cluster.sh(id, install));
+
+        // PostgreSQL 15.20 gives every column an option that earlier minor releases of other
+        // versions, such as 18.6, reject.
+        cluster.sql(
+                0,
+                "UPDATE pg_attribute SET attoptions = NULL WHERE attrelid = 'written'::regclass");
+
+        cluster.type(2, PAGE, "turn on [maintenance mode]");
+        standbys().forEach(id -> cluster.type(id, PAGE, "Its port is needed for the new server."));
+        cluster.awaitStatus(
+                status -> status.matches("(?s).*\n1 +pg2:5432 +down .*\n2 +pg3:5432 +down .*"));
+        cluster.type(0, PAGE, "about the new data directory and systemd unit.");
+        client.awaitWrite();
+        cluster.type(0, PAGE, "for the query planner.");
+        String replace = new ManualPage(PAGE).blockAfter("The example is for backend 1.");
+        List.of(1, 2).forEach(id -> cluster.type(id, replace.replace("copy 1", "copy " + id)));
+        cluster.type(1, new ManualPage(PAGE).linesAfter("Finally, on any host:").getFirst());
+        cluster.awaitCluster(0);
+        for (int id : cluster.backends()) {
+            assertThat(cluster.sql(id, "SHOW server_version")).startsWith("18.");
+            cluster.sh(id, "pg_dropcluster 15 main");
+        }
+    }
+
+    @Test
+    @Order(2)
+    void subscriberContinuesAfterASwitchoverAndAFailover() {
+        typeOnAll(LOGICAL, "On every host, set these parameters:");
+        cluster.sh(0, "pgwatchdog database restart");
+        cluster.sql(
+                cluster.primary(),
+                "CREATE ROLE replicator LOGIN REPLICATION PASSWORD 'secret' IN ROLE pg_read_all_data; CREATE PUBLICATION everything FOR ALL TABLES");
+        cluster.machine(2)
+                .write(
+                        "/tmp/subscribe.sql",
+                        "CREATE TABLE written (n int PRIMARY KEY);\n"
+                                + new ManualPage(LOGICAL).blockAfter("on the subscriber:"));
+        cluster.sh(
+                2,
+                "pg_createcluster --port=5440 --start -o wal_retrieve_retry_interval=1s 18 subscriber; "
+                        + SUBSCRIBER
+                        + "-f /tmp/subscribe.sql");
+        awaitCopiesOfTheSlot();
+
+        cluster.sh(0, "pgwatchdog database switchover");
+        awaitCopiesOfTheSlot();
+
+        int old = cluster.primary();
+        cluster.sh(old, "systemctl kill -s KILL postgresql@18-main");
+        cluster.awaitSuccessorOf(old);
+        awaitCopiesOfTheSlot();
+    }
+
+    /// Also waits until the subscriber has every acknowledged row.
+    private void awaitCopiesOfTheSlot() {
+        client.awaitWrite();
+        int primary = cluster.primary();
+        cluster.awaitCluster(primary);
+        List<String> rows = client.acknowledged();
+        Await.untilTrue(
+                "all rows on the subscriber",
+                STEP,
+                () ->
+                        cluster.sh(2, SUBSCRIBER + "-c 'SELECT n FROM written'")
+                                .lines()
+                                .toList()
+                                .containsAll(rows));
+        List<Integer> standbys = standbys();
+        awaitResult(
+                primary,
+                "SHOW synchronized_standby_slots",
+                "pgwatchdog_" + standbys.getFirst() + ", pgwatchdog_" + standbys.getLast());
+        standbys.forEach(id ->
+                awaitResult(
+                        id,
+                        "SELECT slot_name FROM pg_replication_slots WHERE synced AND NOT temporary",
+                        "reports"));
+    }
+}

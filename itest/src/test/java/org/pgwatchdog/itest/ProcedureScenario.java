@@ -1,0 +1,69 @@
+package org.pgwatchdog.itest;
+
+import static org.pgwatchdog.itest.InstalledCluster.STEP;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.pgwatchdog.itest.net.Await;
+
+/// The README's cluster with a writing client, for tests that type the procedures of the manual. Each test continues with the
+/// cluster that the previous one has left.
+@RequiresSystemd
+@ResourceLock(PackageIT.BUILD_LOCK)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+abstract class ProcedureScenario {
+    InstalledCluster cluster;
+    WritingClient client;
+
+    @BeforeAll
+    final void createCluster() throws IOException {
+        cluster = new InstalledCluster(3);
+        cluster.createAsInTheReadme();
+        client = new WritingClient(cluster);
+    }
+
+    @AfterEach
+    final void clusterIsSound() {
+        client.assertClusterIsSound();
+    }
+
+    @AfterAll
+    final void removeCluster() {
+        if (client != null) {
+            client.close();
+        }
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    final void typeOnAll(String page, String words) {
+        cluster.backends().forEach(id -> cluster.type(id, page, words));
+    }
+
+    final List<Integer> standbys() {
+        int primary = cluster.primary();
+        return cluster.backends().stream().filter(id -> id != primary).toList();
+    }
+
+    /// Waits until a query returns this result.
+    final void awaitResult(int id, String query, String expected) {
+        Await.until(
+                query,
+                STEP,
+                () ->
+                        Optional.of(cluster.machine(id).runAs("postgres", "psql", "-XAtc", query))
+                                .filter(result -> !result.output().strip().equals(expected))
+                                .map(result ->
+                                        result.output() + result.errors() + cluster.status()));
+    }
+}
