@@ -74,10 +74,11 @@ class SampleFileTest {
     void ownParametersAreMarked() throws IOException {
         List<String> own = OwnParameters.ALL.stream().map(Parameter::name).toList();
         for (Shown shown : shown().values()) {
+            Parameter parameter = Parameters.find(shown.entry().key()).orElseThrow();
             if (!shown.comment().isEmpty()) {
                 assertThat(shown.comment().contains("[own]"))
                         .as(shown.entry().key())
-                        .isEqualTo(own.contains(shown.entry().key()));
+                        .isEqualTo(own.contains(parameter.name()));
             }
         }
     }
