@@ -14,12 +14,16 @@ import java.util.SortedSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets the PostgreSQL servers of this host accept writes as primaries only while there is a permit.
+/// Fences the PostgreSQL servers of this host: a server can accept writes as a primary only while it has a permit.
 ///
-/// When the permit ends, all processes of a primary are suspended, so that none acknowledges another commit. With a new
-/// permit they go on as if nothing had happened. Standbys are left alone. Thread-safe.
+/// When the permit expires, all processes of the primary are suspended, so that none of them acknowledges another
+/// commit. When a new permit arrives, they continue where they stopped. Standbys are never suspended. Thread-safe.
+///
+/// For example, a network partition separates the primary A from B and C, and the majority promotes B. Clients that can
+/// still reach A wait, because A is suspended. Without fencing, A could acknowledge commits that are lost when it is
+/// rewound.
 public final class PrimaryFence implements AutoCloseable {
-    /// How long a primary may run after the first start before there is a permit.
+    /// How long a primary may run without a permit after fencing has started for the first time.
     private static final Duration GRACE = Duration.ofMinutes(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(PrimaryFence.class);
@@ -40,17 +44,18 @@ public final class PrimaryFence implements AutoCloseable {
     /// @param dataDirectory its data directory
     public record Server(int backend, Path dataDirectory) {}
 
-    /// Hears of the servers. Must not wait.
+    /// Receives the roles of the servers. Its methods must not block.
     public interface Listener {
         /// Called at the start, and at each change.
         ///
         /// @param backends the numbers of all servers that run as primaries now, suspended or not
         void primariesRunning(SortedSet<Integer> backends);
 
-        /// Called after each call of [#primariesRunning]: which servers run as standbys only because nobody knew at their
-        /// start whether they had been replaced. [PrimaryFence#resumeAsPrimary] makes primaries of them again.
+        /// Reports the servers that are held back, after each call of [#primariesRunning]. These servers run as
+        /// standbys only because it was unknown at their start whether they had been replaced.
+        /// [PrimaryFence#resumeAsPrimary] makes such a server the primary again.
         ///
-        /// @param positions the numbers of the servers, and how far each had come at least when it started
+        /// @param positions for each backend number, a WAL position that the server had reached when it started
         default void heldBack(SortedMap<Integer, WalPosition> positions) {}
     }
 
@@ -69,7 +74,7 @@ public final class PrimaryFence implements AutoCloseable {
         PermitFile.Last last = PermitFile.last(stateDirectory);
         long end = firstEnd(last, list, now);
         if (last.end() <= now || last.end() == Permit.ALWAYS) {
-            // Nobody looked meanwhile.
+            // The last permit has expired or was unlimited, so a primary may have been replaced.
             list.lapse();
         }
         this.permit = new Permit(alarm, PermitFile.open(stateDirectory, end, now), end);
@@ -84,9 +89,11 @@ public final class PrimaryFence implements AutoCloseable {
         this.guard = GuardProcess.start(guardArguments);
     }
 
-    /// Until when primaries may run if no permit comes. After a restart, as long as the last process had one. After a boot,
-    /// a server that was a primary may have been replaced meanwhile, so it may not run. A server that nobody has fenced so
-    /// far gets some time.
+    /// Returns the time until which primaries may run if no permit arrives. After a restart of pgwatchdog, the permit
+    /// of the previous process still applies. A server that has not been fenced before gets a grace period.
+    ///
+    /// After a reboot there is no permit. For example, B may have been promoted while the host of the primary A was
+    /// down, so A must not accept writes until the leader permits it.
     private static long firstEnd(PermitFile.Last last, ServerList list, long now) {
         boolean fenced = last.exists() && !list.isEmpty() && last.end() != Permit.ALWAYS;
         return fenced ? last.end() : now + GRACE.toNanos();
@@ -94,7 +101,8 @@ public final class PrimaryFence implements AutoCloseable {
 
     /// Starts to watch these servers.
     ///
-    /// @param stateDirectory keeps what the guard and the next process must know; one for each process
+    /// @param stateDirectory holds the state that the guard process and the next pgwatchdog process need; each daemon
+    ///     has its own
     /// @throws UncheckedIOException if that directory cannot be written
     public static PrimaryFence start(List<Server> servers, Path stateDirectory, Listener listener) {
         try {
@@ -107,8 +115,8 @@ public final class PrimaryFence implements AutoCloseable {
         }
     }
 
-    /// Forgets what a fence has left in its state directory, if servers are not to be fenced any more: a former primary would
-    /// start as a standby, and nobody would make it a primary again.
+    /// Removes the state of an earlier fence when fencing has been turned off. Otherwise a former primary would start
+    /// as a standby, and nothing would make it the primary again.
     public static void forget(Path stateDirectory) {
         try {
             Files.deleteIfExists(stateDirectory.resolve(ServerList.NAME));
@@ -118,8 +126,8 @@ public final class PrimaryFence implements AutoCloseable {
         }
     }
 
-    /// Why this server could not be fenced by this process: an old version, another user, files that cannot be read. Empty if
-    /// it can.
+    /// Returns the reason why this process cannot fence the server, such as an old PostgreSQL version, a different
+    /// operating system user, or unreadable files; empty if it can.
     public static Optional<String> obstacle(Server server) {
         try {
             return Obstacle.of(new DataDirectory(server.dataDirectory()));
@@ -128,17 +136,18 @@ public final class PrimaryFence implements AutoCloseable {
         }
     }
 
-    /// Lets these servers accept writes as primaries until then, and no others. One that does not run now and is not among
-    /// them will start as a standby. A renewal does not wait for the disk.
+    /// Permits only these servers to accept writes as primaries, until the given time. Any other server that is not
+    /// running now will start as a standby. A renewal does not wait for the disk.
     ///
-    /// @param backends their numbers
-    /// @param untilNanos on the clock of [System#nanoTime]
+    /// @param backends the backend numbers of the permitted servers
+    /// @param untilNanos the expiry time, on the clock of [System#nanoTime]
     public void permit(Collection<Integer> backends, long untilNanos) {
         allow(backends);
         permit.renew(untilNanos);
     }
 
-    /// Lets these servers accept writes as primaries until the next permit, and no others.
+    /// Permits only these servers to accept writes as primaries, without a time limit, until the next permit replaces
+    /// this one.
     public void permitAlways(Collection<Integer> backends) {
         allow(backends);
         permit.set(Permit.ALWAYS);
@@ -155,11 +164,12 @@ public final class PrimaryFence implements AutoCloseable {
         }
     }
 
-    /// Ends a primary, and has it start as a standby next time. A standby is left alone; a server that does not run is only
-    /// marked. Blocks for up to two minutes.
+    /// Stops a primary and marks it to start as a standby. A standby is not changed, and a server that is not running
+    /// is only marked. Blocks for up to two minutes.
     ///
-    /// @param orderly for a living primary that is to be replaced: its standbys receive everything, and it is started again
-    ///     as a standby. Otherwise its processes are ended at once, whatever state they are in, and it stays stopped
+    /// @param orderly true for a switchover: the primary shuts down cleanly, so that its standbys receive all WAL, and
+    ///     it is restarted as a standby. If false, its processes are killed immediately, in whatever state they are,
+    ///     and it stays stopped
     public Outcome end(int backend, boolean orderly) {
         Optional<FencedServer> server = server(backend);
         if (server.isEmpty()) {
@@ -170,8 +180,11 @@ public final class PrimaryFence implements AutoCloseable {
         }
     }
 
-    /// Ends the connection of each standby of this host to its primary; PostgreSQL connects anew by itself. A frozen primary that
-    /// thaws could otherwise have a commit confirmed here before it is suspended, though another server has replaced it.
+    /// Terminates the replication connection of each standby on this host. PostgreSQL reconnects automatically.
+    ///
+    /// For example, the host of the primary A freezes, B is promoted, and C is a standby on this host. When the host of
+    /// A continues, A can run for a moment before it is suspended. If C were still connected, it could confirm a commit
+    /// in that moment, and A would acknowledge a commit that B does not have.
     public void disconnectStandbys() {
         for (FencedServer server : servers) {
             if (server.standby().filter(WalReceivers::end).isPresent()) {
@@ -182,10 +195,10 @@ public final class PrimaryFence implements AutoCloseable {
         }
     }
 
-    /// Makes a server the primary again that was kept from it, by PostgreSQL's own promotion. One that [#end] has stopped is
-    /// started first. Blocks for up to two minutes.
+    /// Makes a server that was held back the primary again, by a regular PostgreSQL promotion. A server that [#end] has
+    /// stopped is started first. Blocks for up to two minutes.
     ///
-    /// @return why it is none; empty: it accepts writes
+    /// @return the reason why the server has not become the primary; empty if it accepts writes
     public Optional<String> resumeAsPrimary(int backend) {
         Optional<FencedServer> server = server(backend);
         if (server.isEmpty()) {
@@ -210,7 +223,8 @@ public final class PrimaryFence implements AutoCloseable {
         }
     }
 
-    /// Whether this server was a primary and may not simply start as one again, as far as the disk says. May wait for it.
+    /// Whether the state on disk shows that this server was a primary and must not simply start as one again. May block
+    /// on disk I/O.
     public boolean isFormerPrimary(int backend) {
         try {
             Optional<FencedServer> server = server(backend);
@@ -228,9 +242,13 @@ public final class PrimaryFence implements AutoCloseable {
         return servers.stream().filter(server -> server.backend() == backend).findFirst();
     }
 
-    /// The command that does what this fence would do, after the end of this process: it suspends the primaries at the end of
-    /// the permit, unless the next fence has taken over. A process for this runs already; this is for a guard that survives
-    /// even if all processes of this service are killed.
+    /// Returns the command for a guard process, which enforces the permit after this process has exited. The guard
+    /// suspends the primaries when the permit expires, unless the next fence has taken over. This fence already runs
+    /// such a process. The command is for an additional guard that survives even if all processes of this service are
+    /// killed.
+    ///
+    /// For example, pgwatchdog is killed on the host of the primary A, and the other nodes promote B. Without a guard,
+    /// A would continue to accept writes.
     ///
     /// @param script the path of `primary-fence.sh`
     public List<String> guardCommand(Path script) {
@@ -239,9 +257,9 @@ public final class PrimaryFence implements AutoCloseable {
         return List.copyOf(words);
     }
 
-    /// Ends the watch, and leaves the servers to the last permit. When that ends, a small process suspends the primaries,
-    /// unless the next fence has taken over. Call [#permitAlways] before to let them go on for good; a primary that is
-    /// suspended then goes on before this returns.
+    /// Stops watching the servers and leaves the last permit in force. When that permit expires, the guard process
+    /// suspends the primaries, unless the next fence has taken over. To let the primaries run indefinitely, call
+    /// [#permitAlways] first. A suspended primary is then resumed before this method returns.
     @Override
     public void close() {
         lookout.end();

@@ -9,37 +9,42 @@ import org.pgwatchdog.command.CommandOutcome;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ends a server that is to be a primary no longer, and has it start as a standby next time. Blocks; each step has a
+/// Demotes a primary: stops the server and marks it to start as a standby. The methods block, and each step has a time
 /// limit.
+///
+/// The mark is written before the server is stopped. For example, B replaces the primary A. If A were stopped first and
+/// pgwatchdog then crashed, A could be started again as a primary and accept writes that B never receives.
 final class Retirement {
     private static final Logger LOG = LoggerFactory.getLogger(Retirement.class);
 
-    /// Answers of the disk on which the data directory is.
+    /// The time limit for an operation on the disk that holds the data directory.
     private static final Duration DISK_MAX = Duration.ofSeconds(5);
 
-    /// From the order until no process of the server runs any more.
+    /// The time limit for suspending all processes of the server.
     private static final Duration SUSPENSION_MAX = Duration.ofSeconds(2);
 
-    /// The time for the shutdown checkpoint. After it, the server is stopped without one.
+    /// The time limit for the shutdown checkpoint. After it, the server is stopped without a checkpoint.
     private static final Duration SHUTDOWN_MAX = Duration.ofSeconds(60);
 
-    /// From SIGKILL until the kernel has removed the processes.
+    /// The time limit for the kernel to remove the processes after SIGKILL.
     private static final Duration KILL_MAX = Duration.ofSeconds(10);
 
-    /// Until a standby accepts connections. It goes on starting after that.
+    /// How long to wait for the restarted standby to accept connections. Its startup continues after this time.
     private static final Duration START_MAX = Duration.ofSeconds(30);
 
     private final Alarm alarm;
     private final ServerList list;
 
-    /// @param alarm wakes the thread that suspends
-    /// @param list has the servers that may not start as primaries again
+    /// Creates the demotion procedure for the servers of one fence.
+    ///
+    /// @param alarm wakes the thread that suspends servers
+    /// @param list the servers that must not start as primaries again
     Retirement(Alarm alarm, ServerList list) {
         this.alarm = alarm;
         this.list = list;
     }
 
-    /// Ends a server in whose place the cluster wants another primary.
+    /// Demotes a server that the cluster is replacing with another primary.
     Outcome replace(FencedServer server, boolean orderly) {
         DataDirectory data = server.data();
         Optional<Postmaster> primary = server.primary().filter(ProcessStat::isAlive);
@@ -71,8 +76,8 @@ final class Retirement {
         }
     }
 
-    /// Ends a suspended server that somebody wants to stop. It starts as a standby next time, but may become the primary
-    /// again.
+    /// Terminates a suspended server that has been asked to shut down. It starts as a standby next time, but may become
+    /// the primary again.
     void stop(FencedServer server, Postmaster primary) {
         Outcome outcome = kill(server, primary, server.data()::holdBack);
         if (!(outcome instanceof Outcome.Stopped)) {
@@ -83,13 +88,14 @@ final class Retirement {
         }
     }
 
-    /// The list counts if somebody removes the other file.
+    /// Marks the server as replaced, both in the server list and with `standby.signal`. For example, if an operator
+    /// removes that file from A after B was promoted, the list still prevents A from starting as a second primary.
     private void replaced(DataDirectory data) throws IOException {
         list.add(data, ServerList.Last.REPLACED);
         data.markStandby();
     }
 
-    /// A change of files that may not take longer than a disk that is well.
+    /// A change to files, which must finish within the time that a healthy disk needs.
     private interface Change {
         void make() throws IOException;
     }
@@ -104,7 +110,8 @@ final class Retirement {
                         });
     }
 
-    /// Has a living primary shut down in order, and starts it again as a standby.
+    /// Shuts a running primary down cleanly and restarts it as a standby. For example, in a switchover from A to B, the
+    /// clean shutdown lets A send all of its WAL to B and C before B is promoted.
     private Outcome restart(FencedServer server, Postmaster primary) throws IOException {
         DataDirectory data = server.data();
         PostgresPrograms programs = PostgresPrograms.of(data);
@@ -141,13 +148,17 @@ final class Retirement {
         return new Outcome.Stopped();
     }
 
-    /// Ends a primary in whatever state it is, so that none of its processes runs another instruction.
+    /// Kills a primary in any state. Its processes are suspended first, so that none of them executes another
+    /// instruction.
     ///
-    /// @param mark has it start as a standby next time
+    /// If the server cannot be marked, it stays suspended and is not killed. For example, B is replacing A, and the
+    /// disk of A hangs. If A were killed without the mark, a restart could bring it back as a second primary.
+    ///
+    /// @param mark makes the server start as a standby next time
     private Outcome kill(FencedServer server, Postmaster primary, Change mark) {
         server.ban(primary);
         alarm.wake();
-        // One that ends by itself meanwhile never stands.
+        // A server that exits by itself in the meantime is never reported as suspended.
         if (!Limited.await(
                 SUSPENSION_MAX, () -> server.stands() || !ProcessStat.isAlive(primary))) {
             return new Outcome.Failed(primary + " and its children cannot be suspended");
@@ -170,7 +181,8 @@ final class Retirement {
                 : new Outcome.Suspended("the kernel has not ended " + primary + " yet");
     }
 
-    /// `pg_ctl stop` and `systemctl stop` wait until this file is gone, and fail if the postmaster ends before.
+    /// Removes `postmaster.pid`. Both `pg_ctl stop` and `systemctl stop` wait until this file is gone, and they fail if
+    /// the postmaster exits while the file still exists.
     private static void forget(DataDirectory data) {
         try {
             inTime(data::removePostmasterFile);

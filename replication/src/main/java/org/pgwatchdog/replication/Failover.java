@@ -18,12 +18,13 @@ import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
 
-/// Gives the cluster a new primary, by the steps that [Succession] names. Blocks. One thread.
+/// Carries out a PostgreSQL failover or switchover by executing the steps that [Succession] returns. Its methods block,
+/// and only one thread may use it.
 final class Failover {
-    /// Between two looks while nothing is safe.
+    /// The pause between two polls of the servers while no step is safe.
     private static final Duration PAUSE = Duration.ofMillis(200);
 
-    /// Until a successor has all that another standby has.
+    /// How long the successor may take to fetch the missing WAL from another standby.
     private static final Duration CATCH_UP = Duration.ofSeconds(10);
 
     private final Databases databases;
@@ -40,7 +41,10 @@ final class Failover {
     private Duration grace = Order.Kind.LOOK.limit();
     private boolean promoted;
 
-    /// @param mayAttach false within the cluster's own failover, behind which an attachment would wait
+    /// Prepares a failover.
+    ///
+    /// @param mayAttach whether backends may be attached; false inside the cluster's own failover, because an attach
+    ///     request would be queued behind that failover
     Failover(
             ReplicationPlan plan,
             FailoverLimits limits,
@@ -59,25 +63,28 @@ final class Failover {
         }
     }
 
-    /// Has it wait only a moment for the primary and for detached backends, because they have failed.
+    /// Shortens the wait for reports from the lost primary and from detached backends, because these servers have
+    /// failed.
     Failover inAHurry() {
         grace = Duration.ofMillis(50);
         return this;
     }
 
-    /// Has it lose no WAL at all, because an operator has asked for the change.
+    /// Makes this a switchover that an operator has requested, which must not lose any WAL.
     Failover planned() {
         succession.planned();
         return this;
     }
 
-    /// Takes one step after the other. If that brings no primary, it may be called again, and goes on.
+    /// Executes steps until there is a primary or the failover cannot continue. After a failure, this method may be
+    /// called again and continues the same failover.
     ///
-    /// @param limit counted from the first look; later it takes only the steps that [#isOwed] names
-    /// @return about the new primary
+    /// @param limit the time limit, counted from the end of the first poll; after it, only steps that [#isOwed] accepts
+    ///     are executed
+    /// @return the reply that names the new primary, or the reason why there is none
     Reply run(Duration limit) {
         look();
-        // A server that does not answer can make the first look alone take longer than the limit.
+        // If a server does not respond, the first poll alone can take longer than the limit.
         long start = System.nanoTime();
         Set<Class<?>> taken = new HashSet<>();
         while (cluster.mayFailOver()) {
@@ -99,8 +106,10 @@ final class Failover {
         return Reply.failed(-1, "no standby is promoted: this node is not the leader");
     }
 
-    /// Whether a step is taken even after the time limit. [Succession] counts a CutOff as tried as soon as it has named it. And
-    /// if the CutOff of one standby used up the time of every attempt to fill a vacancy, no server would ever be promoted.
+    /// Whether a step is executed even after the time limit. A CutOff always is, because [Succession] counts it as
+    /// attempted as soon as it has returned it. If backends may be attached, so is any other kind of step, except Wait,
+    /// that this attempt has not executed yet. Otherwise a slow CutOff of one standby could use up the time of every
+    /// attempt, and a cluster without a primary would never get one.
     private boolean isOwed(Succession.Step step, Set<Class<?>> taken) {
         return step instanceof Succession.Step.CutOff
                 || (mayAttach
@@ -108,7 +117,9 @@ final class Failover {
                         && !taken.contains(step.getClass()));
     }
 
-    /// @param next the step that there is no time or no permission for
+    /// Explains why the failover has not finished.
+    ///
+    /// @param next the step for which there is no time or no permission
     private String whyNotDone(Succession.Step next) {
         String step =
                 switch (next) {
@@ -172,7 +183,12 @@ final class Failover {
         }
     }
 
-    /// Fails if the old primary has changed its synchronous standbys since the record was read.
+    /// Stores the successor in the cluster record. This fails if the old primary has changed its synchronous standbys
+    /// since the record was read.
+    ///
+    /// For example, the record listed only B as a standby of A, so the failover chose B without waiting for C.
+    /// Meanwhile A added C, and C alone confirmed a commit. Because the record has changed, B is not promoted, and the
+    /// servers are compared again.
     ///
     /// @return whether the standby may be promoted
     private boolean recordSuccessor(Report successor) {
@@ -197,13 +213,14 @@ final class Failover {
         return reply.succeeded();
     }
 
-    /// Each look waits longer than the last for those that have failed: they may be back.
+    /// Reads the cluster record and then polls all servers. Each poll waits longer for the failed servers than the
+    /// previous poll did, up to a limit, because they may have recovered.
     private void look() {
         record = databases.records().read();
         succession.recordIs(record);
         succession.maintenanceIs(cluster.isInMaintenance());
         ClusterView view = cluster.view();
-        // Only its own host knows how much WAL the lost primary has.
+        // Only the lost primary's own host knows how much WAL that server has.
         boolean told = cluster.isHostAlive(wish.lost());
         reports =
                 databases.lookAtAll(id -> id == wish.lost() ? !told : !view.isAttached(id), grace);
@@ -228,13 +245,14 @@ final class Failover {
                     "backend " + backend + " does not get the last writes from backend " + source;
             succession.catchUpFailed();
         }
-        // Its report may show its settings of before.
+        // The saved report may still show the standby's earlier settings, so get a new one.
         if (!heard(databases.send(Order.of(Order.Kind.CUT_OFF, backend)))) {
             lookAgain();
         }
     }
 
-    /// The standbys are told at once: with synchronous replication no commit ends before one follows.
+    /// Finishes the failover and points the standbys at the new primary. This is done immediately, because with
+    /// synchronous replication no commit completes until a standby streams from the new primary.
     private Reply done(int primary) {
         if (wish.forced() && record.isInUse() && record.primary() != primary) {
             long timeline = Objects.requireNonNull(reports.get(primary)).timeline();
@@ -251,7 +269,7 @@ final class Failover {
                                 databases.post(Order.of(Order.Kind.FOLLOW, one.backend(), primary)))
                         .toList();
         if (mayAttach) {
-            // This process may end next.
+            // Wait for the replies, because this process may exit right after the failover.
             told.stream()
                     .map(CompletableFuture::join)
                     .filter(reply -> !reply.succeeded())

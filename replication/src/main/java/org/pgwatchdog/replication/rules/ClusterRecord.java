@@ -5,18 +5,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What the cluster remembers about its database across failures. A majority stores each version before it takes effect.
+/// The persistent record of the cluster's primary and its synchronous standbys. A majority stores each version before
+/// that version takes effect.
 ///
-/// The record states one fact: every acknowledged commit is on `primary` and, unless `standbys` is empty, also on at least
-/// one of `standbys`. For example, if A is the primary and the standbys are B and C, a failover needs either A, or both B
-/// and C.
+/// The record states one fact: every acknowledged commit is on `primary` and, unless `standbys` is empty, also on at
+/// least one of `standbys`. For example, if A is the primary and the standbys are B and C, any given commit may be
+/// missing on B or on C. A failover therefore needs either A, or both B and C.
 ///
 /// @param version increases with each change
 /// @param primary the backend that is the primary or is about to be promoted; negative if the record is not in use
 /// @param timeline the timeline of that backend when the record was written
 /// @param standbys the backends that may confirm commits; empty if a commit may be on the primary alone
 /// @param replaced the former primaries, as long as `primary` has not yet written the record itself
-/// @param detached the standbys that an operator has detached; any other is attached again when it has caught up
+/// @param detached the standbys that an operator has detached; any other standby is attached again when it has caught
+///     up
 public record ClusterRecord(
         long version,
         int primary,
@@ -27,7 +29,7 @@ public record ClusterRecord(
     /// The record of a cluster that has never written one.
     public static final ClusterRecord NONE = new ClusterRecord(0, -1, 0, Set.of(), Set.of());
 
-    /// Stands for a record that could not be read.
+    /// The placeholder for a record that could not be read.
     public static final ClusterRecord UNKNOWN = new ClusterRecord(-1, -1, 0, Set.of(), Set.of());
 
     public ClusterRecord {
@@ -55,12 +57,18 @@ public record ClusterRecord(
     }
 
     /// Whether this former primary may become the primary again without being compared with the other servers.
+    ///
+    /// For example, A restarts after a crash. If the record still names A, no failover has promoted another server, and
+    /// A may resume. If the record names B or cannot be read, B may have commits that A lacks.
     public boolean permitsResuming(int backend) {
         return isInUse() ? primary == backend : !isUnknown();
     }
 
-    /// Whether the record remains true while these standbys confirm commits. An empty set stands for commits that need no
+    /// Whether the record remains true while these standbys confirm commits. An empty set means that commits need no
     /// confirmation.
+    ///
+    /// For example, a record with the primary A and the standby B allows only B to confirm. If C could confirm too, or
+    /// if A committed alone, B could lack an acknowledged commit. A record without standbys allows any set.
     boolean allows(Set<Integer> confirming) {
         return standbys.isEmpty() || (!confirming.isEmpty() && standbys.containsAll(confirming));
     }
@@ -70,7 +78,12 @@ public record ClusterRecord(
         return new ClusterRecord(version + 1, backend, itsTimeline, confirming, Set.of(), detached);
     }
 
-    /// The next version, which must be stored before this standby is promoted.
+    /// Returns the next version, which must be stored before this standby is promoted.
+    ///
+    /// For example, A is lost and B is to be promoted. The new version names B as the primary and A as replaced. If the
+    /// leader fails right after the promotion, the next leader therefore knows that B may have new commits. The version
+    /// lists A and C as standbys only if the commits of B will wait for confirmation from the start. Otherwise it lists
+    /// no standbys, because a commit may be only on B.
     ///
     /// @param names the `application_name` of each backend
     public ClusterRecord promoting(Report successor, Map<Integer, String> names) {
@@ -96,7 +109,8 @@ public record ClusterRecord(
                 detached);
     }
 
-    /// The version that says whether an operator has detached this standby; this one if it is not in use or already says so.
+    /// Returns the version that records whether an operator has detached this standby. The result is this version if
+    /// the record is not in use or already has that value.
     public ClusterRecord withDetached(int backend, boolean byOperator) {
         Set<Integer> next = new TreeSet<>(detached);
         boolean changed = byOperator ? next.add(backend) : next.remove(backend);

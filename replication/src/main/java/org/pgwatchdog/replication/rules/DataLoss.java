@@ -10,10 +10,14 @@ import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
 import org.pgwatchdog.replication.rules.Report.State;
 
-/// What would be lost if the cluster went on from the most advanced standby.
+/// Determines what would be lost if the cluster continued from the most advanced standby.
+///
+/// There are two separate questions: how much WAL is known to be missing ([#bytes]), and whether a synchronously
+/// acknowledged commit may be missing ([#missingCommit]). For example, the primary A fails, B responds, and C does not.
+/// B may have all WAL that A was last known to have, and yet C alone may have confirmed a later commit.
 ///
 /// @param names the `application_name` of each backend
-/// @param standbys the servers whose positions are final, because they receive nothing any more
+/// @param standbys the servers whose positions are final, because they no longer receive WAL
 /// @param unknown the other servers that may have WAL which the standbys lack
 /// @param furthest the most advanced of the standbys
 /// @param record the cluster record, which may not be in use
@@ -26,7 +30,7 @@ record DataLoss(
         Report furthest,
         ClusterRecord record,
         Set<Integer> compared) {
-    /// The most WAL that any server is known to have had beyond the standbys.
+    /// The largest amount of WAL, in bytes, by which any server is known to have been ahead of the standbys.
     long bytes() {
         Stream<Report> last =
                 Stream.of(wish.lastPrimary())
@@ -34,7 +38,7 @@ record DataLoss(
         return Stream.concat(last, unknown.stream()).mapToLong(this::bytesOnlyOn).max().orElse(0);
     }
 
-    /// How much of the cluster's WAL this server has beyond the standbys.
+    /// How many bytes of the cluster's WAL this server has that the most advanced standby lacks.
     long bytesOnlyOn(Report one) {
         if (one.timeline() == 0) {
             return 0;
@@ -55,7 +59,11 @@ record DataLoss(
         return isRecorded() || isSynchronous(sourceOfSettings());
     }
 
-    /// Whether the record tells where every commit of the lost primary is.
+    /// Whether the cluster record shows which servers have the acknowledged commits of the lost primary.
+    ///
+    /// For example, a record that names A as the primary and B as its standby covers the loss of A. It does not cover
+    /// the loss of C, if C was promoted by hand and never wrote the record. Nor does it cover A if A ran with
+    /// `synchronous_commit = local`.
     boolean isRecorded() {
         int lost = wish.lost();
         return record.isInUse()
@@ -72,7 +80,12 @@ record DataLoss(
                 && !server.has(Flag.COMMITS_LOCALLY);
     }
 
-    /// Why a commit that was acknowledged synchronously may be on none of the standbys.
+    /// Returns the reason why a synchronously acknowledged commit may be on none of the standbys; empty if there is
+    /// none.
+    ///
+    /// For example, A acknowledged each commit as soon as either B or C had confirmed it. If A is lost and C does not
+    /// respond, the last commit may be only on A and C, so promoting B could lose it. If both B and C can be compared,
+    /// the more advanced of the two has every acknowledged commit.
     Optional<String> missingCommit() {
         return missingByRecord().or(() -> isRecorded() ? Optional.empty() : missingBySettings());
     }
@@ -102,8 +115,9 @@ record DataLoss(
         }
         List<Integer> missing =
                 unknown.stream().map(Report::backend).filter(id -> id != wish.lost()).toList();
-        // Suppose A was the primary, B alone confirmed its last commits, B was promoted, and now B
-        // is lost while A is away. Unless C has reached B's timeline, it may lack those commits.
+        // Suppose that A was the primary, and B alone confirmed its last commits. B was promoted
+        // and is now lost, while A is down. Unless C has reached B's timeline, it may lack those
+        // commits.
         List<Integer> writers =
                 hasReachedLostPrimary()
                         ? List.of(wish.lost())
@@ -145,7 +159,12 @@ record DataLoss(
                         .allMatch(it -> it == Relation.SAME_TIMELINE || it == Relation.ANCESTOR);
     }
 
-    /// Whether the lost primary and the missing backends were enough to confirm a commit to that one of them.
+    /// Whether `writer` could have had a commit confirmed without any of the standbys that are compared. The possible
+    /// confirming servers are the lost primary and the missing backends, except `writer` itself, and standbys that are
+    /// not backends.
+    ///
+    /// For example, the writer A is lost and C is missing. With `ANY 1 (b, c)`, C alone could confirm a commit, so B
+    /// may lack it. With `ANY 2 (b, c)`, B had to confirm every commit.
     private boolean mayBeLost(String setting, int writer, List<Integer> missing) {
         List<String> confirmers =
                 Stream.concat(Stream.of(wish.lost()), missing.stream())

@@ -5,10 +5,15 @@ import java.util.Optional;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Trouble.Code;
 
-/// Whether a standby may be promoted, and whether that would be quick. Failover, switchover and forecast all ask here.
+/// Decides whether a standby is eligible for promotion, and whether its promotion would be quick. Failover, switchover
+/// and the failover forecast all use these rules.
 public final class Fitness {
-    /// Problems of the data or of the disk. Problems of the connection to the primary are not among them: they also appear
-    /// while a primary fails, and what they cost is covered by the limit on lost WAL.
+    /// The problems that prevent a promotion, which are those of the data or the disk. Problems of the connection to
+    /// the primary are not included. They also appear while a primary fails, and the limit on lost WAL covers their
+    /// effect.
+    ///
+    /// For example, when the primary A fails, B may report that it is not streaming, and it can still be promoted. If C
+    /// reports that it holds a different database, it cannot be promoted, because it has none of the cluster's data.
     private static final List<Code> BARRING =
             List.of(
                     Code.DISK_BROKEN,
@@ -23,14 +28,14 @@ public final class Fitness {
 
     private Fitness() {}
 
-    /// The known problem that keeps this standby from being promoted without `--force`.
+    /// Returns the known problem that prevents the promotion of this standby without `--force`; empty if there is none.
     ///
     /// @param primary the last report of the primary
     public static Optional<String> objection(Report standby, Report primary) {
         if (BARRING.contains(standby.trouble().code())) {
             return Optional.of(standby.trouble().toString());
         }
-        // A primary that was restarted as a standby keeps its role, whatever its priority is.
+        // A primary that was restarted as a standby may be promoted again, whatever its priority.
         if (standby.has(Flag.NEVER_PROMOTED) && !standby.has(Flag.ISOLATED)) {
             return Optional.of("backend_failover_priority" + standby.backend() + " is 0");
         }
@@ -49,7 +54,8 @@ public final class Fitness {
                 : Optional.empty();
     }
 
-    /// A report of another node, with the priority that this node has for the backend. The value 0 counts if either node has it.
+    /// Applies this node's failover priority for a backend to a report from another node. The backend is never promoted
+    /// if its priority is 0 on either node.
     public static Report withPriority(Report report, FailoverLimits limits) {
         boolean never = !limits.isEligible(report.backend());
         Details details = report.details();
@@ -66,7 +72,7 @@ public final class Fitness {
         return report.with(never ? details.with(Flag.NEVER_PROMOTED) : details);
     }
 
-    /// Whether it will have replayed all of its WAL in a moment.
+    /// Whether this standby can be expected to finish replaying its WAL quickly.
     public static boolean replaysPromptly(Report standby) {
         return !standby.has(Flag.REPLAY_PAUSED)
                 && !standby.has(Flag.REPLAY_BLOCKED)
@@ -74,7 +80,7 @@ public final class Fitness {
                 && standby.position().offset() - standby.server().replayed() <= Upkeep.LAG_MAX;
     }
 
-    /// Why a failover cannot rely on the position of a standby that answers.
+    /// Explains why a failover cannot rely on the WAL position of a standby that responds.
     static String whyNotComparable(Report standby) {
         if (standby.has(Flag.RELOAD_FAILS)) {
             return standby.details()

@@ -16,16 +16,26 @@ import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
 import org.pgwatchdog.replication.rules.Report.State;
 
-/// Chooses the next primary. Asked again after each step, with new reports, until it says that there is one.
+/// The promotion planner, which chooses the next primary during a failover or switchover. The caller carries out each
+/// step and calls [#next] again with new reports, until the result is [Step.Done].
 ///
-/// The order is what keeps acknowledged writes: first no standby receives from the old primary any more, so that none
-/// confirms another commit. Then they are compared. The successor gets all that any of them has, and only then is promoted.
-/// [Timelines] decides who is ahead, [Fitness] who may be promoted, and [DataLoss] what that would cost.
+/// The order of the steps protects acknowledged commits. First, every standby is *cut off*: its WAL receiver is
+/// stopped, so that it cannot confirm another commit of the old primary. Then the standbys are compared. The
+/// *successor*, which is the standby to be promoted, fetches any WAL that it lacks from the most advanced standby. Only
+/// then is it promoted.
+///
+/// For example, the primary A is unreachable for the leader but still runs, B has received WAL up to LSN 100, and C up
+/// to LSN 90. If they were compared while still streaming, B would be chosen. C could then receive WAL up to LSN 110
+/// and confirm a commit there, and the promotion of B would lose that commit.
+///
+/// [Timelines] decides which server is ahead, [Fitness] which server may be promoted, and [DataLoss] what the promotion
+/// would lose.
 public final class Succession {
     /// How long a server that has more WAL than the standbys may take to start again.
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /// Without a limit on lost WAL, a crashed server is waited for if it has more than this beyond the standbys.
+    /// If no limit on lost WAL is set, the failover waits for a crashed server that is ahead of the standbys by more
+    /// than this many bytes.
     private static final long WORTH_WAITING = 1 << 20;
 
     static final String FORCE = "; to accept the loss, run: pgwatchdog database promote --force";
@@ -36,7 +46,7 @@ public final class Succession {
     private final Map<Integer, String> names;
     private final FailoverLimits limits;
 
-    /// How much WAL a crashed server may have beyond the standbys without being waited for.
+    /// How many bytes of WAL a crashed server may be ahead of the standbys before the failover waits for it.
     private final long negligible;
 
     private final Timelines timelines = new Timelines();
@@ -51,24 +61,25 @@ public final class Succession {
     private boolean catchUpFailed;
     private boolean maintenance;
 
-    /// The standbys that have answered. How each looked at first is not the work of this failover.
+    /// The standbys that have responded so far. The first report of each shows its state before this failover changed
+    /// it.
     private final Set<Integer> seen = new TreeSet<>();
 
-    /// Whether a promotion may have been ordered already, by this failover or by an earlier one.
+    /// Whether this failover or an earlier one may already have sent a command to promote a standby.
     private boolean mayHavePromoted;
 
-    /// The backend that this failover has last told to be the primary; negative if none.
+    /// The backend that this failover last chose for promotion; negative if none.
     private int promoted = -1;
 
     private long lossBytes;
     private ClusterRecord record = ClusterRecord.NONE;
 
-    /// What is wanted.
+    /// The promotion request: which primary to replace, and which standby to prefer.
     ///
-    /// @param lost the primary that is being replaced; negative if nobody knows which one was the last
-    /// @param preferred the successor, if it can be; negative for the one that has most
-    /// @param forced whether an operator accepts the loss of what unknown databases have
-    /// @param lastPrimary the last report of a primary, however old; of an unknown backend if there is none
+    /// @param lost the primary that is being replaced; negative if the last primary is unknown
+    /// @param preferred the backend to promote if possible; negative if there is no preference
+    /// @param forced whether an operator accepts the loss of WAL that exists only on servers whose state is unknown
+    /// @param lastPrimary the last report of a primary, however old; the report of an unknown backend if there is none
     public record Wish(int lost, int preferred, boolean forced, Report lastPrimary) {}
 
     /// What to do next.
@@ -76,26 +87,27 @@ public final class Succession {
         /// This backend is the primary.
         record Done(int primary) implements Step {}
 
-        /// Shut the old primary down in order, because it still runs as one.
+        /// Shut this backend down cleanly, because it still runs as a primary.
         record Demote(int backend) implements Step {}
 
-        /// Have these standbys receive from nobody.
+        /// Stop the WAL receivers of these standbys.
         record CutOff(List<Integer> backends) implements Step {}
 
-        /// Have a standby receive from another one, until it has as much.
+        /// Make a standby stream from another standby until it has all WAL of that source.
         record CatchUp(int backend, int source) implements Step {}
 
-        /// Promote this standby, when it has replayed all that it has.
+        /// Promote this standby after it has replayed all WAL that it has received.
         record Promote(int backend) implements Step {}
 
-        /// Attach this backend, because only an attached one may be the primary.
+        /// Attach this backend, because only an attached backend may be the primary.
         record Attach(int backend) implements Step {}
 
-        /// Nothing is safe now.
+        /// Wait, because no step is safe at the moment.
         record Wait(String reason) implements Step {}
     }
 
-    /// A failover without a limit on lost WAL, which waits some time for any server that has more than the standbys.
+    /// Creates a failover without a limit on lost WAL. It waits for a limited time for any server that has more WAL
+    /// than the standbys.
     ///
     /// @param names the `application_name` of each backend
     public Succession(Map<Integer, String> names, Wish wish) {
@@ -124,28 +136,33 @@ public final class Succession {
         planned = true;
     }
 
-    /// The lost primary may still be running, because no pgwatchdog on its host fences it.
+    /// Records that the lost primary may still be running, because its host has no pgwatchdog that could fence it.
     public void unfenced() {
         unfenced = wish.lost() >= 0;
     }
 
-    /// Sets whether this node is in maintenance mode. The reports tell that of the other nodes.
+    /// Sets whether this node is in maintenance mode. The mode of the other nodes is taken from the reports.
     public void maintenanceIs(boolean on) {
         maintenance = on;
     }
 
-    /// The last [Step.CatchUp] has failed.
+    /// Records that the last [Step.CatchUp] has failed.
     public void catchUpFailed() {
         catchUpFailed = true;
     }
 
-    /// Another node has seen the primary more recently than this one.
+    /// Replaces the last report of the primary, because another node may have seen the primary more recently than this
+    /// node.
     public void primaryWasLast(Report report) {
         wish = new Wish(wish.lost(), wish.preferred(), wish.forced(), report);
     }
 
-    /// Sets the cluster record, which must have been read before the reports. Before it carries out a [Step.Promote], the
-    /// caller must replace this version by [ClusterRecord#promoting].
+    /// Sets the cluster record, which must have been read before the reports. Before the caller carries out a
+    /// [Step.Promote], it must replace this version of the record with the result of [ClusterRecord#promoting].
+    ///
+    /// For example, the record lists only B as a synchronous standby of A. If A adds C after the record was read, C
+    /// alone may confirm a commit. The replacement then fails, so B is not promoted on the basis of the outdated
+    /// record.
     public void recordIs(ClusterRecord current) {
         record = current;
     }
@@ -155,10 +172,10 @@ public final class Succession {
         return lossBytes;
     }
 
-    /// Names the next step.
+    /// Returns the next step.
     ///
-    /// @param elapsed since the first call
-    /// @param reports one for each backend
+    /// @param elapsed the time since the first call
+    /// @param reports one report for each backend
     public Step next(Duration elapsed, ClusterView view, Collection<Report> reports) {
         if (maintenance || MaintenanceMode.isReported(reports)) {
             int last = record.isInUse() ? record.primary() : wish.lastPrimary().backend();
@@ -202,7 +219,8 @@ public final class Succession {
         return wish.forced() && one.backend() == wish.preferred();
     }
 
-    /// Whether it looks as if a failover had cut this standby off, or led it to a successor.
+    /// Whether an earlier failover appears to have stopped this standby's WAL receiver or pointed it at a successor.
+    /// For example, if A is lost and C already names B as its upstream, B may have been promoted.
     private boolean hasLeftThePrimary(Report one) {
         int source = one.receiver().source();
         return one.is(State.STANDBY)
@@ -211,7 +229,7 @@ public final class Succession {
                 && source != Report.Receiver.STRANGER;
     }
 
-    /// The step that a running primary calls for; empty if a standby has to be promoted.
+    /// Returns the step that is needed because a server runs as a primary; empty if a standby has to be promoted.
     private Optional<Step> amongPrimaries(
             Duration elapsed, ClusterView view, List<Report> all, List<Report> strays) {
         List<Report> latest = onLatestTimeline(view, all);
@@ -228,7 +246,7 @@ public final class Succession {
                                 : ambiguity(latest).orElseGet(() -> attach(one, all)));
             }
         }
-        // The pools would take an attached stray for the new primary.
+        // Pgpool-II would treat an attached primary on a stray timeline as the new primary.
         Stream<Report> unwanted =
                 Stream.concat(
                         all.stream()
@@ -251,7 +269,10 @@ public final class Succession {
         return Timelines.onLatest(servers, view, wish.lastPrimary(), decided);
     }
 
-    /// Only an operator can choose between two timelines if nothing shows which one is the cluster's.
+    /// Waits for an operator if two timelines have diverged and nothing shows which one belongs to the cluster.
+    ///
+    /// For example, B and C were both promoted from the timeline of A, and each may have accepted writes. Choosing B
+    /// would discard the writes on C, and choosing C would discard those on B.
     private static Optional<Step> ambiguity(List<Report> latest) {
         return latest.stream()
                 .filter(one -> Timelines.relation(one, latest.getFirst()) == Relation.UNRELATED)
@@ -265,7 +286,12 @@ public final class Succession {
                                         + " have diverged; to choose one, run: pgwatchdog database promote --force --to BACKEND"));
     }
 
-    /// First all are cut off, then one is chosen.
+    /// Stops the WAL receivers of all standbys, and then chooses the standby to promote.
+    ///
+    /// If the last primary is unknown, a server that does not respond may be that primary. For example, if A does not
+    /// respond while B and C stream from it, A may still be accepting writes. B and C are then left connected, and the
+    /// failover waits. With a cluster record, this wait applies only to the recorded primary, and only while it is
+    /// attached.
     private Step amongStandbys(
             Duration elapsed, ClusterView view, List<Report> all, List<Report> strays) {
         Optional<Report> needed = standbyToAttach(view, all);
@@ -278,7 +304,7 @@ public final class Succession {
                         .filter(one -> !record.isInUse() || view.isAttached(one.backend()))
                         .findFirst();
         if (wish.lost() < 0 && !wish.forced() && silent.isPresent()) {
-            // Before any is cut off from it.
+            // Wait before any standby is disconnected from the possible primary.
             return new Step.Wait(mayBePrimary(silent.get()));
         }
         List<Report> standbys = all.stream().filter(one -> one.is(State.STANDBY)).toList();
@@ -287,7 +313,7 @@ public final class Succession {
                         .filter(one -> !one.receiver().isCutOff())
                         .map(Report::backend)
                         .toList();
-        // One that cannot be cut off counts as unknown, and is asked again at the next turn.
+        // A standby whose WAL receiver does not stop counts as unknown. It is asked again later.
         if (asked.addAll(receiving)) {
             return new Step.CutOff(receiving);
         }
@@ -316,8 +342,9 @@ public final class Succession {
                         Stream.concat(settled.stream(), starting.stream()).toList());
     }
 
-    /// A short wait for a standby is better than returning to the lost primary. PostgreSQL 12 needs a restart to stop its WAL
-    /// receiver, which until then can connect again to an old primary that has returned as a standby.
+    /// Waits for a standby that is not ready yet, because a short wait is better than returning to the lost primary.
+    /// PostgreSQL 12 needs a restart to stop its WAL receiver. Until that restart, the receiver can reconnect to an old
+    /// primary that has come back as a standby.
     private Optional<Step> unreadyStandby(
             ClusterView view, List<Report> all, List<Report> settled) {
         return all.stream()
@@ -333,8 +360,9 @@ public final class Succession {
                                         + " is still stopping its WAL receiver, or restarting"));
     }
 
-    /// The cluster does not detach its only attached backend, because it has none to compare it with. If that backend is silent,
-    /// a standby that the record names has to be attached before a failover can begin.
+    /// Returns the standby that must be attached before a failover can begin, if any. The cluster never detaches its
+    /// only attached backend, because there is no other backend to compare it with. If that backend does not respond, a
+    /// standby that the cluster record names has to be attached first.
     private Optional<Report> standbyToAttach(ClusterView view, List<Report> all) {
         boolean isStuck =
                 !wish.forced()
@@ -351,8 +379,14 @@ public final class Succession {
                 .max(Comparator.comparingLong(Report::timeline).thenComparing(BY_LSN));
     }
 
-    /// A standby that ignores reloads keeps trying to connect to the old primary. That is harmless if it cannot confirm a commit
-    /// there, because replication is asynchronous or that server is known not to be a primary any more.
+    /// Whether this standby can no longer confirm commits of the old primary, so that its position can be compared.
+    /// Normally its WAL receiver must have been stopped.
+    ///
+    /// A standby that ignores configuration reloads keeps trying to connect to the old primary. This is harmless if
+    /// replication is asynchronous, or if the old primary is known not to be a primary any more.
+    ///
+    /// For example, the primary A does not respond, and its synchronous standby C ignores reloads. If A becomes
+    /// reachable again, C can reconnect and confirm a commit that B lacks. The position of C is therefore not final.
     private boolean hasFinalPosition(Report standby, List<Report> all) {
         if (!standby.has(Flag.RELOAD_FAILS) || standby.receiver().isCutOff()) {
             return standby.receiver().isCutOff();
@@ -367,7 +401,11 @@ public final class Succession {
                 && (primaryIsOver || !synchronous || wish.forced());
     }
 
-    /// A primary that the cluster has detached may have been replaced by one that does not answer.
+    /// Attaches a running primary that the cluster has detached, unless a server that does not respond may have
+    /// replaced it.
+    ///
+    /// For example, A runs as a primary but is detached, and B does not respond. B may have been promoted and may have
+    /// accepted writes since. Attaching A would lose those writes, so it requires `--force`.
     private Step attach(Report primary, List<Report> all) {
         Optional<Report> unknown = silentCandidates(all).findFirst();
         return unknown.isPresent() && !wish.forced()
@@ -381,14 +419,15 @@ public final class Succession {
                 : new Step.Attach(primary.backend());
     }
 
-    /// The servers that do not answer and may have been the last primary.
+    /// The servers that do not respond and may have been the last primary.
     private Stream<Report> silentCandidates(List<Report> all) {
         return all.stream()
                 .filter(one -> one.is(State.UNKNOWN))
                 .filter(one -> !record.isInUse() || one.backend() == record.primary());
     }
 
-    /// That of the last primary, or else the one that all have.
+    /// Returns the system identifier of the last primary or, if that is unknown, the identifier that the responding
+    /// servers share. The result is empty if their identifiers differ.
     private Optional<String> systemId(Collection<Report> reports) {
         if (!wish.lastPrimary().systemId().isEmpty()) {
             return Optional.of(wish.lastPrimary().systemId());
@@ -437,8 +476,15 @@ public final class Succession {
                 .orElseGet(() -> successor(view, latest, furthest));
     }
 
-    /// A server on an earlier timeline has nothing that the later one should have, unless it can still reach the old primary and
-    /// confirm commits. A stray has the cluster's WAL up to the point where it branched off.
+    /// Returns the servers that may have WAL of the cluster that the most advanced standby lacks.
+    ///
+    /// A server on an earlier timeline is ignored, because the later timeline has replaced its WAL. The exception is a
+    /// server that can still reach the old primary and confirm commits. For example, if B is on timeline 2 and C on
+    /// timeline 1, C counts only if the lost primary A may still accept writes.
+    ///
+    /// A server on a stray timeline has the cluster's WAL up to the point where it branched off. For example, C
+    /// received the WAL of A up to LSN 120 and was then promoted by hand, while B has received it only up to LSN 100.
+    /// The commits between these two positions are on C but not on B, so C counts.
     private List<Report> mayHaveMore(
             List<Report> all, List<Report> strays, List<Report> standbys, Report furthest) {
         boolean mayStillWrite =
@@ -495,7 +541,7 @@ public final class Succession {
                                                 && !one.has(Flag.RELOAD_FAILS)
                                                 && mayCatchUp(one)))
                         .max(
-                                // The same one is chosen again if the answer to the order is lost.
+                                // If the reply to a promotion is lost, choose that standby again.
                                 Comparator.comparing(this::isForced)
                                         .thenComparing(Fitness::replaysPromptly)
                                         .thenComparing(one -> one.backend() == promoted)
@@ -515,7 +561,7 @@ public final class Succession {
         if (objection.isPresent()) {
             return new Step.Wait(cannotBePromoted(successor, objection.get()));
         }
-        // The cluster's own failover is about to detach the primary that it gives up.
+        // The cluster's own failover is about to detach the primary that it marks as down.
         boolean givenUp = candidate.isEmpty() && id == view.primary() && id != wish.preferred();
         // A server that accepts no connections can be attached only after its promotion.
         if (givenUp || (!view.isAttached(id) && successor.is(State.STANDBY))) {
@@ -525,7 +571,8 @@ public final class Succession {
         return new Step.Promote(id);
     }
 
-    /// A former primary stays isolated, unless the cluster wants it back. Only its host may have the permit to write then.
+    /// Whether this standby may fetch WAL from another standby. A former primary stays isolated unless it is the
+    /// preferred successor. In that case its host may be the only one that has the permit to write.
     private boolean mayCatchUp(Report one) {
         return !one.has(Flag.ISOLATED) || one.backend() == wish.preferred();
     }
@@ -537,7 +584,12 @@ public final class Succession {
                 + FORCE;
     }
 
-    /// Why a promotion now might lose what another server has.
+    /// Returns the reason why a promotion at this moment might lose data that another server has; empty if there is
+    /// none.
+    ///
+    /// For example, the primary A has crashed with much more WAL than B and C have received. The failover waits up to
+    /// [#PATIENCE] for A to start again. After that it continues only if no synchronously acknowledged commit can be
+    /// missing and, with asynchronous replication, the loss is within `replication_max_loss`.
     private Optional<String> risk(
             Duration elapsed, ClusterView view, DataLoss loss, List<Report> strays) {
         List<Report> unknown =
@@ -568,7 +620,11 @@ public final class Succession {
                 .or(() -> silentSuccessor(view, unknown));
     }
 
-    /// An empty data directory can be a file system that is not mounted yet.
+    /// Whether a server with an empty data directory may have been the last primary. The directory can be the mount
+    /// point of a file system that is not mounted yet.
+    ///
+    /// For example, after all hosts have rebooted, the directory of the last primary A is empty. Its latest commits may
+    /// still be on the unmounted disk, so an empty directory is no reason to promote B or C.
     private boolean mayHaveBeenPrimary(Report one) {
         int last = wish.preferred() >= 0 ? wish.preferred() : wish.lastPrimary().backend();
         return last < 0 || last == one.backend();
@@ -581,7 +637,12 @@ public final class Succession {
                         && Timelines.relation(one, loss.furthest()) == Relation.DESCENDANT);
     }
 
-    /// With synchronous replication, WAL that no standby has received holds no acknowledged commit.
+    /// Returns the reason why the known loss of WAL is too large; empty if it is acceptable. A switchover must lose no
+    /// WAL. In a failover, `replication_max_loss` applies only to asynchronous replication.
+    ///
+    /// For example, A has 5 MB of WAL that neither B nor C has received. With asynchronous replication, this WAL may
+    /// contain acknowledged commits. With synchronous replication it cannot, because A acknowledges a commit only after
+    /// a standby has confirmed it.
     private Optional<String> excessiveLoss(DataLoss loss) {
         if (planned && loss.bytes() > 0) {
             return Optional.of(
@@ -602,7 +663,10 @@ public final class Succession {
                                 + DataLoss.size(limits.maxLossBytes()));
     }
 
-    /// A successor that has fallen silent holds the place until the cluster has given it up.
+    /// Blocks the failover while a standby that may have been promoted does not respond and is still attached.
+    ///
+    /// For example, A is lost, B is told to promote, and B then stops responding. B may already be accepting writes, so
+    /// C is not promoted until the cluster has detached B.
     private Optional<String> silentSuccessor(ClusterView view, List<Report> unknown) {
         return unknown.stream()
                 .filter(one -> one.is(State.UNKNOWN) && view.isAttached(one.backend()))

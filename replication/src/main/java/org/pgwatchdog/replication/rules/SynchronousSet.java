@@ -6,18 +6,24 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Manages `synchronous_standby_names` on one primary, for one timeline. Each call of [#next] returns one action. Their order keeps
-/// the [ClusterRecord] true at every moment.
+/// Manages `synchronous_standby_names` on one primary, for one timeline. Each call of [#next] returns one step. The
+/// order of the steps keeps the [ClusterRecord] true at every moment.
 ///
-/// The record is widened *before* the setting, and narrowed *after* it. Suppose that A is the primary, B and C confirm its
-/// commits, and C fails. The last commits may be on A and C only. So C is removed from the setting first, and from the record
-/// only when B has flushed everything that was written until the new setting was in effect. In the same way, the record says
-/// that A commits alone before the setting is cleared.
+/// A standby is added to the record *before* it is added to the setting. Suppose that A is the primary, B confirms its
+/// commits, and C joins. If the setting changed first, C alone could confirm a commit while the record lists only B. A
+/// failover would then promote B without consulting C, and lose that commit.
+///
+/// A standby is removed from the record *after* it is removed from the setting. Suppose that B and C confirm the
+/// commits of A, and C fails. The last commits may be only on A and C. C is therefore removed from the setting first.
+/// It is removed from the record only when B has flushed all WAL that was written before the new setting took effect.
+///
+/// For the same reason, the record states that A commits alone before the setting is cleared.
 public final class SynchronousSet {
     /// The pause before a setting that has not taken effect is written again.
     private static final Duration REWRITE = Duration.ofSeconds(5);
 
-    /// How long a busy checkpointer may delay the record before a checkpoint is requested, after which it is idle.
+    /// How long a busy checkpointer may delay the update of the record. After this time a checkpoint is requested,
+    /// because the checkpointer is idle when that checkpoint has finished.
     private static final Duration CHECKPOINTER_PATIENCE = Duration.ofSeconds(5);
 
     private static final long NO_GOAL = -1;
@@ -29,7 +35,7 @@ public final class SynchronousSet {
     private final long timeline;
     private final StandbySelection selection;
 
-    /// The record as a majority has confirmed it to this primary.
+    /// The version of the record that a majority has confirmed to this primary.
     private ClusterRecord record = ClusterRecord.UNKNOWN;
 
     /// The standbys in the setting that this object has last written, or else in the setting that it found.
@@ -40,18 +46,18 @@ public final class SynchronousSet {
     private Phase phase = Phase.WRITTEN;
     private long goal = NO_GOAL;
 
-    /// How far a new setting has come. Each phase begins with a later observation than the one before.
+    /// The progress of a new setting. Each phase begins with a later observation than the previous phase.
     private enum Phase {
         WRITTEN,
         /// The postmaster has passed the reload on to its processes.
         RELOADED,
-        /// The checkpointer and all WAL senders use it.
+        /// The checkpointer and all WAL senders use the new setting.
         IN_EFFECT
     }
 
     /// What to do next.
     public sealed interface Step {
-        /// Nothing.
+        /// Do nothing.
         ///
         /// @param briefly whether something is about to change, so that the next observation should follow soon
         record Rest(boolean briefly) implements Step {}
@@ -87,7 +93,11 @@ public final class SynchronousSet {
         this.selection = new StandbySelection(now, first, others, listed);
     }
 
-    /// The setting for a standby. With it, the first commits after a promotion wait for any other eligible backend.
+    /// Returns the value of `synchronous_standby_names` to set on a standby in advance. With this value, the first
+    /// commits after a promotion already wait for another eligible backend.
+    ///
+    /// For example, B lists A and C. If B is promoted, it acknowledges no commit until A or C has confirmed it. With an
+    /// empty setting, the first commits would be only on B.
     public static String standbySetting(
             int backend, FailoverLimits limits, Map<Integer, String> names) {
         return SynchronousStandbys.anyOf(eligible(backend, limits, names), names);
@@ -104,29 +114,32 @@ public final class SynchronousSet {
         return timeline;
     }
 
-    /// Takes the outcome of [Step.Store].
+    /// Records the outcome of [Step.Store].
     ///
     /// @param current the record that a majority has accepted, changed or not; [ClusterRecord#UNKNOWN] after a failure
     public void stored(ClusterRecord current) {
         record = current;
     }
 
-    /// Takes note of this node's copy. A later version shows that another node has written the record, for example a leader
-    /// that began a failover while this primary was suspended.
+    /// Compares this node's copy of the record with the confirmed version. A later version shows that another node has
+    /// written the record, so it must be read again.
+    ///
+    /// For example, while the primary A was suspended, the leader began a failover and recorded B as the primary. A
+    /// must not change its synchronous standbys on the basis of its earlier version.
     public void noteCopy(ClusterRecord copy) {
         if (copy.version() > record.version()) {
             record = ClusterRecord.UNKNOWN;
         }
     }
 
-    /// [Step.Configure] has failed, so the file may have either value.
+    /// Records that [Step.Configure] has failed, so the configuration file may contain either the old or the new value.
     public void configureFailed() {
         written = false;
     }
 
-    /// Names the next step.
+    /// Returns the next step.
     ///
-    /// @param own taken after the previous step had ended
+    /// @param own the state of the primary, observed after the previous step had finished
     public Step next(Duration now, ClusterView view, Confirmations own) {
         selection.note(now, view, own);
         if (!view.inTouch() || view.primary() != backend) {
@@ -152,8 +165,13 @@ public final class SynchronousSet {
         return follow(now, own, wanted());
     }
 
-    /// The cluster can have another primary than the record, for example after a promotion by hand. But a primary that a
-    /// failover is replacing must never take the record back, although it may not have heard of the failover yet.
+    /// Whether this primary may overwrite a record that names another backend as the primary. The two can differ, for
+    /// example after a promotion by hand. However, a primary that a failover is replacing must never take the record
+    /// back, even if it has not learned of the failover yet.
+    ///
+    /// For example, a failover has recorded B as the successor of A, and B has accepted writes. If A recorded itself as
+    /// the primary again, a later failover could rely on A and lose the commits of B. If B streams from A, however, B
+    /// is not a primary, and A may write the record.
     private boolean mayTakeOver(Confirmations own) {
         return !names.containsKey(record.primary())
                 || (timeline > record.timeline() && !record.replaced().contains(backend))
@@ -193,7 +211,12 @@ public final class SynchronousSet {
         return narrow(now, own);
     }
 
-    /// Waits until the listed standbys have every commit that was acknowledged under an earlier setting.
+    /// Narrows the record to the listed standbys, as soon as one of them has every commit that was acknowledged under
+    /// an earlier setting.
+    ///
+    /// For example, C was removed from the setting of A, and A had flushed WAL up to LSN 100 when the change took
+    /// effect. C stays in the record until B has flushed up to LSN 100, because C alone may have confirmed a commit
+    /// before that position.
     private Step narrow(Duration now, Confirmations own) {
         switch (phase) {
             case WRITTEN -> phase = Phase.RELOADED;

@@ -10,15 +10,20 @@ import org.pgwatchdog.replication.rules.Lineage.Relation;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Trouble.Code;
 
-/// Decides during one failover which timelines are the cluster's, and which servers are the most advanced on them.
+/// Decides during one failover which timelines belong to the cluster, and which servers are on the latest of them.
 ///
-/// A timeline that the cluster began replaces its parent, even if a server has more WAL on the parent. A timeline that
-/// began in any other way is a stray: it replaces nothing, and its servers take no part in the failover.
+/// A timeline that the cluster started replaces its parent, even if a server has more WAL on the parent. A timeline
+/// that started in any other way is a *stray*. It replaces nothing, and its servers take no part in the failover.
+///
+/// For example, A is the primary on timeline 1, with the standbys B and C. C is promoted by hand to timeline 2, while A
+/// continues to commit. When A fails, C has the highest timeline, but only B has the later commits of A. Timeline 2 is
+/// a stray, so B is promoted.
 final class Timelines {
-    /// The upstream of each server when it first answered. The failover itself changes it afterwards.
+    /// The upstream of each server at the time of its first response. It is saved because the failover itself changes
+    /// the upstream.
     private final Map<Integer, Integer> upstreams = new TreeMap<>();
 
-    /// Takes note of new reports.
+    /// Saves the upstream of each server that responds for the first time.
     void note(Collection<Report> reports) {
         for (Report one : reports) {
             if (one.answers()) {
@@ -52,9 +57,15 @@ final class Timelines {
         return wasPromotedBesideItsPrimary(one, all, view, last);
     }
 
-    /// A failover clears `primary_conninfo` before it promotes a standby. So if B still names A as its upstream, although its
-    /// timeline branched off while A went on writing, no failover promoted B. The exception is a standby that missed a failover
-    /// and reached the new timeline through the WAL archive; then another server on that timeline has another upstream.
+    /// Whether this server was promoted outside a failover while its primary continued to write.
+    ///
+    /// A failover clears `primary_conninfo` before it promotes a standby. Suppose that B still names A as its upstream,
+    /// although the timeline of B branched off while A continued to write. Then no failover promoted B, and choosing B
+    /// would lose the later commits of A.
+    ///
+    /// The exception is a standby that missed a failover and reached the new timeline through the WAL archive. For
+    /// example, a failover promoted C, and B restored the timeline of C from the archive while it still named A. This
+    /// case is recognized because another server on that timeline, here C, has a different upstream.
     private boolean wasPromotedBesideItsPrimary(
             Report one, Collection<Report> all, ClusterView view, Report last) {
         int upstream = upstreamOf(one);
@@ -85,10 +96,13 @@ final class Timelines {
         return upstreams.getOrDefault(one.backend(), Report.Receiver.NOBODY);
     }
 
-    /// Those of these servers whose timeline no other one has replaced. They are on one timeline, unless nothing shows which of
-    /// two unrelated timelines is the cluster's.
+    /// Returns the servers whose timeline has not been replaced by the timeline of another given server. They are all
+    /// on one timeline, unless nothing shows which of two unrelated timelines belongs to the cluster.
     ///
-    /// @param decided a backend whose timeline is the cluster's in case of doubt; negative if there is none
+    /// For example, if A is on timeline 1, and B and C are on timeline 2, which branched off from it, the result is B
+    /// and C. This holds even if A has the highest LSN, because choosing A would lose all commits on timeline 2.
+    ///
+    /// @param decided the backend whose timeline is preferred in case of doubt; negative if there is none
     static List<Report> onLatest(
             Collection<Report> servers, ClusterView view, Report lastPrimary, int decided) {
         List<Report> known = servers.stream().filter(one -> one.timeline() > 0).toList();
@@ -114,7 +128,7 @@ final class Timelines {
                 .toList();
     }
 
-    /// What the timeline of one server is to that of another.
+    /// Returns the relation of the first server's timeline to the second server's timeline.
     static Relation relation(Report one, Report other) {
         return Lineage.of(one).relationTo(Lineage.of(other));
     }

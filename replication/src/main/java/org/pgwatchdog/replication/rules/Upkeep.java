@@ -8,39 +8,47 @@ import org.pgwatchdog.replication.rules.Lineage.Relation;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Trouble.Code;
 
-/// Keeps one database a standby of the cluster's primary: started, following, rewound if it has to be, and attached when it
-/// has caught up. Asked again and again; it names one step at a time, or the trouble that it leaves to an operator.
+/// The standby reconciler, which keeps one PostgreSQL server running as a standby of the cluster's primary. It has the
+/// server started, pointed at the primary, rewound if necessary, and attached when it has caught up. The caller calls
+/// [#next] repeatedly. Each call returns one step, and [#trouble()] reports any problem that needs an operator.
 ///
-/// Nothing is taken from a database unless the primary answers as one at that moment, and its timeline history shows
-/// that the database has diverged. A former primary is compared in this way before it is pointed at any source of WAL.
+/// A server is rewound only if the primary responds as a primary at that moment and the primary's timeline history
+/// shows that the server has diverged. A former primary is compared in this way before it is pointed at any source of
+/// WAL.
+///
+/// For example, A crashed with WAL up to LSN 120, and B was promoted at LSN 100. A is rewound, which discards its WAL
+/// after LSN 100, only when B responds as the primary. While B does not respond, A keeps all of its data.
 public final class Upkeep {
-    /// How long a database stays down after a crash. A failover needs the processors first.
+    /// How long a server stays down after a crash, so that a failover gets the CPU first.
     private static final Duration RESTART = Duration.ofSeconds(1);
 
-    /// The same for the cluster's primary, which a failover may be about to replace.
+    /// How long the cluster's primary stays down after a crash. A failover may be about to replace it.
     private static final Duration RESTART_OF_PRIMARY = Duration.ofSeconds(10);
 
-    /// The same while a failover replaces it. The pools still send writes there, which a standby would refuse.
+    /// How long the primary stays down while a failover replaces it. Pgpool-II still sends writes to it, which a
+    /// standby would reject.
     private static final Duration RESTART_OF_REPLACED = Duration.ofSeconds(3);
 
-    /// How long a standby may receive nothing from a primary that answers, before it is kept from clients and from promotion.
+    /// How long a standby may receive no WAL from a responding primary before it is excluded from client traffic and
+    /// from promotion.
     private static final Duration STALLED = Duration.ofSeconds(10);
 
-    /// How long a standby gets to connect before it is told once more; also the first pause after a step has failed.
+    /// How long a standby has to connect before it is pointed at the primary again. This is also the first pause after
+    /// a failed step.
     private static final Duration AGAIN = Duration.ofSeconds(2);
 
     private static final Duration AGAIN_MAX = Duration.ofMinutes(1);
 
-    /// The pause after a copy has failed: each attempt is a load on the primary.
+    /// The pause after a failed base backup. It is long because each attempt puts load on the primary.
     private static final Duration COPY_AGAIN = Duration.ofMinutes(10);
 
     /// How long a start may take before an operator is told.
     private static final Duration START = Duration.ofMinutes(5);
 
-    /// How long an operator's order waits for a primary, or for the end of a trouble.
+    /// How long an operator's command waits for a primary, or for a problem to clear.
     private static final Duration ORDER = Duration.ofSeconds(30);
 
-    /// The most that a standby may not have replayed when it is attached.
+    /// The maximum replay lag, in bytes, at which a standby is attached.
     public static final long LAG_MAX = 16 << 20;
 
     private final int backend;
@@ -52,10 +60,14 @@ public final class Upkeep {
 
     private Trouble trouble = Trouble.NONE;
 
-    /// Why the last step failed, until the database is well.
+    /// Why the last step failed. It is kept until the server is healthy.
     private Trouble failure = Trouble.NONE;
 
-    /// Why its timeline is not the cluster's. This outlasts the primary, so that a failover does not choose the server.
+    /// Why the server's timeline does not belong to the cluster. It is kept after the primary has failed, so that a
+    /// failover does not choose this server.
+    ///
+    /// For example, C was promoted by hand while A was the primary. When A fails later, C has the highest timeline, but
+    /// it lacks what A has written since. The failover must choose B.
     private Trouble stray = Trouble.NONE;
 
     private Order order = Order.NONE;
@@ -72,42 +84,47 @@ public final class Upkeep {
     private int primary = -1;
     private Report last;
 
-    /// Whether a step that may have stopped the server has ended since the last look.
+    /// Whether a step that may have stopped the server has finished since the last report.
     private boolean acted;
 
-    /// The timeline on which it was seen to be a primary; zero if none, or if it has followed one since.
+    /// The timeline on which the server was last seen as a primary; zero if there is none, or if the server has
+    /// streamed from a primary since.
     private long written;
 
-    /// Whether the cluster's primary has written a timeline with that same number. Neither PostgreSQL nor `pg_rewind` can tell
-    /// the two apart.
+    /// Whether the cluster's primary has written a timeline with the same number as [#written]. Neither PostgreSQL nor
+    /// `pg_rewind` can distinguish the two timelines.
+    ///
+    /// For example, A is the primary on timeline 1, and C is promoted by hand to timeline 2. A failover then promotes
+    /// B, which also chooses timeline 2. C has different data under the same timeline number, so it is detached and
+    /// left to an operator.
     private boolean rival;
 
-    /// What can and may be done to the database.
+    /// The actions that are possible and permitted on the server.
     ///
-    /// @param name its `application_name`
-    /// @param local whether its files and programs are at hand; otherwise there is only SQL
+    /// @param name the server's `application_name`
+    /// @param local whether the server's files and programs are on this host; otherwise it is managed over SQL only
     /// @param autoCopy `replication_auto_copy`
     public record Means(String name, boolean local, boolean autoCopy) {}
 
     /// What an operator has asked for.
     public enum Order {
         NONE,
-        /// Start it if need be, try again what has failed, and attach it.
+        /// Start the server if necessary, retry any failed step, and attach the server.
         FOLLOW,
-        /// Replace it by a copy of the primary.
+        /// Replace the server's data directory with a base backup of the primary.
         COPY
     }
 
     /// What to do next.
     public enum Step {
         REST,
-        /// Start it as a standby.
+        /// Start the server as a standby.
         START,
         /// Start the cluster's primary read-only, so that it can be made the primary again.
         START_HELD_BACK,
         /// Shut a second primary down, and start it as a standby.
         DEMOTE,
-        /// Get it a slot on the primary, and point it there.
+        /// Create a replication slot for the server on the primary, and point the server at the primary.
         FOLLOW,
         REWIND,
         COPY,
@@ -125,7 +142,7 @@ public final class Upkeep {
         this(backend, means, FailoverLimits.NONE);
     }
 
-    /// The same with the operator's limit for a primary that cannot write WAL.
+    /// Creates a reconciler that applies the operator's limit for a primary that cannot write WAL.
     public Upkeep(int backend, Means means, FailoverLimits limits) {
         this.progress = new PrimaryProgress(limits);
         this.managesSynchronous = limits.synchronous() != SynchronousMode.OFF;
@@ -134,12 +151,12 @@ public final class Upkeep {
         this.last = Report.unknown(backend);
     }
 
-    /// What an operator has to know now.
+    /// The current problem that an operator needs to know about.
     public Trouble trouble() {
         return trouble;
     }
 
-    /// The operator's order that is not carried out yet.
+    /// The operator's command that has not been carried out yet.
     public Order order() {
         return order;
     }
@@ -153,7 +170,8 @@ public final class Upkeep {
         cutOff.ordered();
     }
 
-    /// Sets the cluster record. While the database is detached, it must have been read after the view that [#next] gets.
+    /// Sets the cluster record. While the server is detached, the record must have been read after the view that is
+    /// passed to [#next].
     public void recordIs(ClusterRecord current) {
         attachment.recordIs(current);
     }
@@ -163,7 +181,8 @@ public final class Upkeep {
         maintenance = on;
     }
 
-    /// Whether [#next] needs the primary's report. Once of each primary, then not while all is well, so that this costs the primary nothing.
+    /// Whether [#next] needs the primary's report. The report is needed once for each new primary. After that it is not
+    /// needed while the standby is healthy, so that a healthy standby causes no queries on the primary.
     public boolean needsPrimary(ClusterView view, Report own) {
         boolean well =
                 own.streamsFrom(view.primary())
@@ -176,11 +195,11 @@ public final class Upkeep {
         return view.inTouch() && view.primary() >= 0 && view.primary() != backend && !well;
     }
 
-    /// Names the next step.
+    /// Returns the next step.
     ///
     /// @param time never less than at the last call
     /// @param source the report of the cluster's primary, taken after `own`; may be unknown unless [#needsPrimary]
-    /// @param history the log of that primary
+    /// @param history the WAL history of that primary
     public Step next(
             Duration time, ClusterView view, Report own, Report source, WalHistory history) {
         note(time, view, own, source);
@@ -225,7 +244,11 @@ public final class Upkeep {
         return Stream.of(troubles).filter(one -> !one.isNone()).findFirst().orElse(Trouble.NONE);
     }
 
-    /// An order does not wait for better times: by then it may be wrong.
+    /// Cancels an operator's command that cannot be carried out. The command is not kept for later, because it may be
+    /// wrong by then.
+    ///
+    /// For example, an operator requests a base backup for C while the primary A is down. If the command ran hours
+    /// later, it could overwrite data on C that is needed by then.
     private void endOrderInVain() {
         if ((order == Order.FOLLOW && !trouble.isNone()) || hasPassed(servedAt, ORDER)) {
             order = Order.NONE;
@@ -252,7 +275,7 @@ public final class Upkeep {
         }
         acted = false;
         boolean streams = own.streamsFrom(primary);
-        // A receiver that is refused its log seems to stream for a moment.
+        // A WAL receiver appears to stream for a moment even if the primary refuses its request.
         streamed = streams && last.streamsFrom(primary);
         if (streamed
                 || !(own.is(State.STANDBY) || own.is(State.STARTING))
@@ -269,7 +292,8 @@ public final class Upkeep {
         last = own;
     }
 
-    /// The first timeline is never given twice.
+    /// Detects whether this server and the cluster's primary have both written a timeline with the same number.
+    /// Timeline 1 is exempt, because no promotion chooses that number.
     private void noteRivalry(Report own, Report source) {
         // An isolated server that is not ahead can also be a file system snapshot of the primary.
         boolean ahead = own.has(Flag.ISOLATED) && source.is(State.PRIMARY) && !source.hasAllOf(own);
@@ -295,7 +319,7 @@ public final class Upkeep {
     private Step decide(ClusterView view, Report own, Optional<Report> source, WalHistory history) {
         if (own.answers()
                 && source.filter(it -> !it.systemId().equals(own.systemId())).isPresent()) {
-            // Never copied without an order: it may be somebody's only copy of something else.
+            // Never overwritten automatically: it may be the only copy of some other database.
             trouble =
                     Trouble.needsCopy(
                             Code.OTHER_DATABASE,
@@ -346,15 +370,20 @@ public final class Upkeep {
         };
     }
 
-    /// After all daemons have restarted, the cluster's primary can be an earlier one. Fencing stops it only as long as the later
-    /// primary is reported as held back.
+    /// Chooses how to start a crashed former primary. It starts as an ordinary standby only if the cluster's primary
+    /// responds and is on the same or a later timeline. Otherwise it is held back: it starts read-only and can become
+    /// the primary again.
+    ///
+    /// For example, B on timeline 2 has replaced A on timeline 1. B crashes and all daemons restart, so the cluster may
+    /// regard A as the primary again. Fencing stops A only as long as B is reported as held back. If B started as an
+    /// ordinary standby, A could accept writes without the commits of B.
     private static Step startOfFormerPrimary(Report own, Optional<Report> source) {
         boolean isReplaced = source.filter(it -> it.timeline() >= own.timeline()).isPresent();
         return isReplaced ? Step.START : Step.START_HELD_BACK;
     }
 
-    /// Whether a server that does not answer is to be compared with the primary by its files. A former primary always is. A
-    /// standby is started first, because it may be able to follow without a rewind.
+    /// Whether a server that does not respond must be compared with the primary by reading its files. A former primary
+    /// is always compared in this way. A standby is started first, because it may be able to follow without a rewind.
     private boolean needsOfflineComparison(Report own, Report source) {
         boolean isolated = own.has(Flag.ISOLATED);
         boolean due =
@@ -368,7 +397,11 @@ public final class Upkeep {
         return due && own.timeline() > 0 && own.systemId().equals(source.systemId());
     }
 
-    /// The step for a server that cannot follow this primary; empty if it can.
+    /// Returns the step for a server that cannot follow this primary; empty if it can.
+    ///
+    /// A server whose timeline descends from the primary's is never rewound. For example, B has just been promoted to
+    /// timeline 2 and C already follows it, while this node still regards A on timeline 1 as the primary. Rewinding C
+    /// to match A would discard commits of B.
     private Optional<Step> compare(
             ClusterView view, Report own, Report source, WalHistory history) {
         Relation relation = history.relationOf(own, source);
@@ -409,7 +442,7 @@ public final class Upkeep {
                 : Optional.empty();
     }
 
-    /// It may need log from the primary before it lets anybody in.
+    /// Returns the step for a server that is starting. It may need WAL from the primary before it accepts connections.
     private Step starting(
             ClusterView view, Report own, Optional<Report> source, WalHistory history) {
         if (source.isPresent() && hasPassed(movedAt, AGAIN_MAX) && history.isGoneFor(own)) {
@@ -488,7 +521,7 @@ public final class Upkeep {
         return step;
     }
 
-    /// The primary was not asked, or does not answer.
+    /// Returns the step for a standby when the primary was not queried or does not respond.
     private Step alone(ClusterView view, Report own) {
         if (streamed && !needsPrimary(view, own)) {
             forgetFailure();
@@ -536,12 +569,13 @@ public final class Upkeep {
                         "the primary no longer has the WAL that it needs: its slot was missing, or it was away too long"));
     }
 
-    /// A server is not stopped if it would not start again.
+    /// Restarts the server, unless a configuration error would prevent it from starting again.
     private static Step restart(Report own) {
         return warning(own, Code.CONFIGURATION_ERROR).isNone() ? Step.RESTART : Step.REST;
     }
 
-    /// The WAL receiver starts only when all WAL has been replayed, and learns of a new primary only by a reload.
+    /// Explains why a standby does not stream. The WAL receiver starts only after all WAL has been replayed, and it
+    /// learns of a new primary only through a configuration reload.
     private Trouble whyNotStreaming(Report own) {
         return firstOf(
                 warning(own, Code.CONFIGURATION_ERROR),
@@ -566,7 +600,12 @@ public final class Upkeep {
         return view.isAttached(backend) && hasPassed(movedAt, STALLED);
     }
 
-    /// It streams with settings of somebody else, which may give it the name by which it confirms commits.
+    /// Returns the step for a standby that streams with settings that pgwatchdog did not write. These settings may
+    /// contain the `application_name` under which it confirms commits.
+    ///
+    /// For example, A has `synchronous_standby_names = 'old_b'`, and B streams under that name. If pgwatchdog gave B
+    /// another name, commits on A would wait indefinitely. Unless pgwatchdog manages that setting, it leaves B
+    /// unchanged and reports the problem.
     private Step foreign(ClusterView view, Report own, Report source) {
         SynchronousStandbys synchronous =
                 SynchronousStandbys.of(source.server().synchronousNames());
@@ -620,7 +659,7 @@ public final class Upkeep {
         return detachOr(view, means.local() ? Step.REWIND : Step.REST);
     }
 
-    /// Only a copy helps.
+    /// Returns the step for a server that only a new base backup can repair.
     private Step unusable(ClusterView view, Optional<Report> source, Trouble why) {
         trouble = failure.code() == Code.COPY_FAILED ? failure : why;
         if (source.isEmpty()) {
@@ -629,21 +668,22 @@ public final class Upkeep {
         return detachOr(view, means.autoCopy() && means.local() ? Step.COPY : Step.REST);
     }
 
-    /// That step, but only when no client uses the database any more.
+    /// Returns the given step if the server is detached. Otherwise the server is detached first, so that no client uses
+    /// it.
     private Step detachOr(ClusterView view, Step step) {
         return view.isAttached(backend) ? Step.DETACH : step;
     }
 
-    /// The last step is over.
+    /// Records the result of the last step.
     ///
-    /// @param result why it failed; [Trouble#NONE] if it did not
+    /// @param result why the step failed; [Trouble#NONE] if it succeeded
     public void ended(Duration time, Step step, Trouble result) {
         now = time;
         acted = step != Step.FOLLOW && step != Step.ATTACH && step != Step.DETACH;
         if (!result.isNone()) {
             failure = result;
             trouble = result;
-            // The operator who waits for it gets the reason.
+            // Ending the command reports the reason to the operator who is waiting for it.
             order = Order.NONE;
             rest(result.code() == Code.COPY_FAILED ? COPY_AGAIN : pause);
             return;
@@ -655,7 +695,7 @@ public final class Upkeep {
                 stray = Trouble.NONE;
                 forgetFailure();
             }
-            // It may end again at once, as with a full disk.
+            // The server may exit again immediately, for example if the disk is full.
             case START, START_HELD_BACK -> {
                 failure = failure.code() == Code.START_FAILED ? Trouble.NONE : failure;
                 nextStart = now.plus(pause);

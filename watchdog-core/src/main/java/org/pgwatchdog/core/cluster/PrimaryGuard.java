@@ -13,14 +13,18 @@ import org.pgwatchdog.core.message.PrimaryPermit;
 import org.pgwatchdog.core.message.PrimaryRole;
 import org.pgwatchdog.core.model.MonotonicTime;
 
-/// The databases of the local host that this node can keep from accepting writes, and whether they may (docs/safety.md,
-/// "The primary"). A leader permits them by its own lease, the other nodes by what the leader grants them in each beacon
-/// ([PrimaryPermits]). Nothing has to be done when a permit ends: the driver knows when that is.
+/// Each node's side of primary fencing: tracks the local backends that this node can fence, and whether they may accept
+/// writes (docs/safety.md, "The primary"). The leader permits its own backends for the duration of its lease. Every
+/// other node uses the permit that the leader sends in each beacon ([PrimaryPermits]).
+///
+/// This class does nothing when a permit expires, because the driver knows the expiry time and enforces it. For
+/// example, if the host of the primary A is separated from the hosts of B and C, no further permit arrives. The driver
+/// suspends A when the last permit expires, which is before the leader lets B be promoted.
 public final class PrimaryGuard {
-    /// Beacons of which this node remembers when it answered. A leader refers to one of the last two.
+    /// The number of beacons for which this node remembers when it answered. A leader refers to one of the last two.
     private static final int ANSWERS_MAX = 16;
 
-    /// How long a database may take to be the primary again, before the driver is told once more.
+    /// How long a backend may take to become the primary again before the request to the driver is repeated.
     private static final Duration RESUME_PATIENCE = Duration.ofSeconds(10);
 
     private final Cluster cluster;
@@ -29,13 +33,13 @@ public final class PrimaryGuard {
 
     private List<PrimaryRole> held = List.of();
 
-    /// Databases whose end the driver has not reported yet.
+    /// The backends that the driver was told to stop, and for which it has not reported a result yet.
     private List<Integer> ending = List.of();
 
     /// When this node got the last beacons, by their ids.
     private final TreeMap<Integer, MonotonicTime> beacons = new TreeMap<>();
 
-    /// When the driver was last told to have a database be the primary again; zero if never.
+    /// When the driver was last told to make a backend the primary again; zero if never.
     private MonotonicTime resumedAt = MonotonicTime.ZERO;
 
     private List<Integer> allowed = List.of();
@@ -59,7 +63,8 @@ public final class PrimaryGuard {
 
     // What the driver reports.
 
-    /// Handles what the driver reports, and tells the leader at once: it may have to permit a new primary.
+    /// Handles the driver's report on the local backends. A change is sent to the leader immediately, because the
+    /// leader may have to permit a new primary.
     public void reported(List<Integer> all, List<PrimaryRole> running, List<PrimaryRole> kept) {
         Optional<GuardedDatabases> before = report();
         guarded = all;
@@ -70,7 +75,7 @@ public final class PrimaryGuard {
         }
     }
 
-    /// Handles the end of a database, or of the attempt to end it.
+    /// Handles the result of an attempt to stop a backend.
     public void ended(int backend, boolean done, String detail) {
         ending = ending.stream().filter(other -> other != backend).toList();
         if (done) {
@@ -102,7 +107,12 @@ public final class PrimaryGuard {
 
     // What the leader permits.
 
-    /// Handles a beacon of this node's leader. Comes before it is answered.
+    /// Handles a beacon from this node's leader. It must be called before the beacon is answered, because a permit is
+    /// counted from the time that is saved here.
+    ///
+    /// For example, the leader grants the primary A a permit of 2 seconds, and the packet is delayed by 3 seconds. The
+    /// permit has already expired when it arrives. If it were counted from its arrival, A could accept writes after B
+    /// had been promoted.
     public void heardBeacon(int id, Optional<PeerExtension> said) {
         if (guarded.isEmpty()) {
             return;
@@ -113,7 +123,7 @@ public final class PrimaryGuard {
         beacons.put(id, cluster.now());
         boolean grants = said.filter(it -> it.level() >= PeerExtension.PERMITS).isPresent();
         if (!grants) {
-            // A native, or an earlier release: it would never permit anything.
+            // The leader is a built-in watchdog or an earlier release, which never sends a permit.
             permit(guarded, MonotonicTime.NEVER);
             return;
         }
@@ -143,13 +153,17 @@ public final class PrimaryGuard {
         resume(permit.resuming());
     }
 
-    /// Whether the other nodes cannot be a majority without this one, as one of two. Then nobody else promotes anything, and
-    /// a primary that is left alone may go on.
+    /// Whether the other nodes cannot form a majority without this node. In that case they cannot promote a standby, so
+    /// the local primary may continue to accept writes when this node is isolated.
+    ///
+    /// For example, with only two voting nodes, the host of B cannot promote B on its own, so the permit for the
+    /// primary A never expires. With a third node on the host of C, the other two nodes form a majority, so the permit
+    /// for A must expire.
     private boolean isIndispensable() {
         return !cluster.isMajority(cluster.votingMembers() - 1);
     }
 
-    /// Called in each step. A leader permits its own databases for as long as its lease lasts.
+    /// Renews the permit of the leader's own backends, which lasts as long as its lease. Called in each step.
     public void tick() {
         if (guarded.isEmpty()) {
             return;

@@ -18,25 +18,33 @@ import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.WatchdogState;
 
-/// The leader's side of the permits for primaries (docs/safety.md, "The primary"): which database may accept writes, until
-/// when each node has been told so, and when another one may be promoted.
+/// The leader's side of primary fencing (docs/safety.md, "The primary"). A *permit* is a time-limited permission to
+/// accept writes. This class decides which backend gets one, tracks when each node's permit expires, and determines
+/// when another backend may be promoted.
 ///
-/// At most one database is the *holder*, the only one that may write. Another takes its place only when the permit of the
-/// last one is over, or when its host has ended it. A permit never outlasts the lease of the leader that grants it, so a
-/// new leader knows without asking when those of earlier leaders are over.
+/// At most one backend is the *holder*, and only the holder may accept writes. Another backend takes its place only
+/// after the holder's permit has expired or the holder's host has stopped it. A permit never outlasts the lease of the
+/// leader that grants it, so a new leader knows when the permits of earlier leaders expire without asking any node.
+///
+/// For example, A is the holder, and a network partition separates its host from the hosts of B and C. The leader
+/// cannot tell that host to stop A, so it waits until the last permit for A has expired. By then the host has suspended
+/// A, and B can be promoted without both servers accepting writes.
+///
+/// A former primary is *held back* if its host prevents it from starting as a primary again.
 public final class PrimaryPermits {
-    /// How long a primary that is replaced on purpose may take to shut down.
+    /// How long the old primary may take to shut down cleanly in a switchover.
     private static final Duration ORDERLY_MAX = Duration.ofSeconds(60);
 
-    /// How long a node may take to end a primary that has failed, before the failover goes on without its word. Longer than
-    /// any lease among pgwatchdogs, so that the permit is over by then, too.
+    /// How long a node may take to terminate a failed primary before the failover continues without its confirmation.
+    /// This is longer than any lease among pgwatchdog nodes, so the permit has also expired by then.
     private static final Duration END_MAX = Duration.ofSeconds(5);
 
-    /// How long nobody must be a primary before the last one is to be it again. A new one may have been promoted, and its host
-    /// has not said so yet.
+    /// How long the cluster must be without a primary before the last primary is resumed. For example, A is held back
+    /// and B has just been promoted, but the host of B has not reported that yet. Resuming A immediately would create a
+    /// second primary.
     private static final Duration VACANCY_MIN = Duration.ofSeconds(3);
 
-    /// How long a database may take to be the primary again.
+    /// How long a resumed backend may take to become the primary again.
     private static final Duration RESUME_MAX = Duration.ofSeconds(60);
 
     private static final int NONE = -1;
@@ -44,7 +52,7 @@ public final class PrimaryPermits {
     private final Cluster cluster;
     private final TreeMap<NodeId, Grant> grants = new TreeMap<>();
 
-    /// When all permits of earlier leaders are over.
+    /// The time by which all permits of earlier leaders have expired.
     private MonotonicTime earlierEnd = MonotonicTime.ZERO;
 
     private int holder = NONE;
@@ -52,15 +60,18 @@ public final class PrimaryPermits {
     /// The primary that a failover is about to replace.
     private int replaced = NONE;
 
-    /// Whether the backend status is that of the cluster, and no failover was left unfinished: then nobody can have been
-    /// promoted that it does not name.
+    /// Whether this leader has the cluster's current backend status and no failover was left unfinished. In that case
+    /// no failover can have promoted a backend that the status does not name as the primary.
     private boolean certain;
 
     private MonotonicTime replacedUntil = MonotonicTime.NEVER;
     private boolean orderly;
 
-    /// Whether the primary that is being replaced was held back already. That proves nothing: with its permit it may have been
-    /// promoted since, and the report of that be lost.
+    /// Whether the primary that is being replaced was already held back when the failover began. Such a report does not
+    /// prove that it accepts no writes.
+    ///
+    /// For example, A was reported as held back, then received a permit and was promoted again, and the report of that
+    /// promotion was lost. B may therefore be promoted only after the permit for A has expired.
     private boolean heldBefore;
 
     /// Whether the standbys have been told that one of them may become the primary.
@@ -68,13 +79,13 @@ public final class PrimaryPermits {
 
     private MonotonicTime since = MonotonicTime.ZERO;
 
-    /// Until when a database that is to be the primary again may take to become it.
+    /// The deadline for a resumed backend to become the primary again.
     private MonotonicTime resumesUntil = MonotonicTime.ZERO;
 
-    /// Until when a former holder may still have a permit that is no longer renewed.
+    /// The latest expiry of a former holder's permit that is no longer renewed.
     private MonotonicTime withdrawnUntil = MonotonicTime.ZERO;
 
-    /// Since when no node reports a primary.
+    /// The time since which no node has reported a primary.
     private MonotonicTime vacantSince = MonotonicTime.NEVER;
 
     PrimaryPermits(Cluster cluster) {
@@ -84,21 +95,28 @@ public final class PrimaryPermits {
     /// What the leader knows about the permit of one node.
     ///
     /// @param answered the last beacon that the node has answered
-    /// @param at when the answer came
-    /// @param until when the node's last permit is over at the latest
+    /// @param at when the answer arrived
+    /// @param until the latest time at which the node's last permit expires
     private record Grant(int answered, MonotonicTime at, MonotonicTime until) {}
 
     // Leadership.
 
-    /// This node has won an election. It may have been held before the last leader's lease was over, because that
-    /// leader's process was dead or has stepped down: its permits are still valid.
+    /// Starts granting permits after this node has won an election. The election may have taken place before the
+    /// previous leader's lease expired, because that leader's process died or the leader stepped down. Its permits are
+    /// still valid.
+    ///
+    /// For example, the previous leader renewed the permit for A just before it crashed. If the host of A is
+    /// unreachable, the new leader must wait for that permit to expire before it permits B.
     public void begin() {
         replaced = NONE;
         elected();
     }
 
-    /// A majority has voted for this leader, which had no lease. It may have led alone for long, or have been frozen: others
-    /// may have permitted another primary meanwhile. A failover that it carries out goes on.
+    /// Resets the permits after a majority has voted for this leader while it had no lease. A failover that this leader
+    /// is carrying out continues.
+    ///
+    /// The leader may have been isolated or frozen for a long time. For example, A was the holder when this leader
+    /// froze, and another leader has permitted B since. This leader must not simply renew the permit for A.
     void elected() {
         grants.clear();
         holder = NONE;
@@ -118,7 +136,7 @@ public final class PrimaryPermits {
         }
     }
 
-    /// Counts a node's answer to a beacon.
+    /// Records a node's answer to a beacon.
     void answered(RemoteNode from, int id) {
         if (from.databases().isEmpty()) {
             return;
@@ -135,10 +153,10 @@ public final class PrimaryPermits {
 
     /// Chooses the holder. Called in each step.
     ///
-    /// @param asked whether this leader has heard what the other nodes know of the backends
-    /// @param known whether the backend status is that of the cluster and no failover was left unfinished
+    /// @param asked whether this leader has received the other nodes' view of the backends
+    /// @param known whether this leader has the cluster's current backend status and no failover was left unfinished
     public void tick(boolean asked, boolean known) {
-        // Without a lease, others may be deciding.
+        // Without a lease, another leader may be making these decisions.
         boolean decides = cluster.leadsLocally() && (!isLimited() || cluster.lease().permits());
         if (!decides || everywhere().isEmpty() || cluster.witness().holdsBack()) {
             return;
@@ -178,8 +196,12 @@ public final class PrimaryPermits {
         }
     }
 
-    /// Whether the holder keeps this running primary from writing, although it is neither running as a primary itself nor the
-    /// cluster's primary. Its host does not report it as held back if it has become an ordinary standby without a failover.
+    /// Whether the holder prevents this running primary from writing, although the holder neither runs as a primary nor
+    /// is the cluster's primary.
+    ///
+    /// For example, an operator has turned the holder A into an ordinary standby and promoted B, without a failover.
+    /// The host of A does not report A as held back, so the leader has to withdraw the permit for A before it can
+    /// permit B.
     private boolean isInTheWayOf(PrimaryRole role) {
         return isLimited()
                 && replaced == NONE
@@ -194,7 +216,11 @@ public final class PrimaryPermits {
                 && !cluster.rules().isPermitOver(cluster.now(), withdrawnUntil);
     }
 
-    /// Whether another database was last known to run as a primary, and may have a permit of an earlier leader.
+    /// Whether another backend was last known to run as a primary and may still have a permit from an earlier leader.
+    ///
+    /// For example, the backend status names A as the primary, but the last report from the host of B shows B as a
+    /// primary too. A new leader does not choose A on the basis of that status until the earlier leader's permits have
+    /// expired.
     private boolean mayHaveRival(int backend) {
         return !cluster.rules().isPermitOver(cluster.now(), earlierEnd)
                 && Stream.concat(
@@ -205,7 +231,9 @@ public final class PrimaryPermits {
                         .anyMatch(role -> role.backend() != backend);
     }
 
-    /// Whether this one is the holder and stays it. Not if the cluster takes another one for the primary that was promoted later.
+    /// Whether this backend is the holder and remains the holder. It does not remain the holder if the cluster's
+    /// primary is another backend that was promoted later. For example, the holder A on timeline 1 loses its permit
+    /// when the cluster's primary is B on timeline 2.
     private boolean staysHolder(int backend) {
         PrimaryRole latest = latest(false);
         boolean superseded =
@@ -213,8 +241,11 @@ public final class PrimaryPermits {
         return backend == holder && !superseded;
     }
 
-    /// Whether a running primary may be the holder though the cluster does not take it for the primary yet. Not one that the
-    /// cluster has detached, unless it knows no other or the backend status may be wrong.
+    /// Whether a running primary may become the holder although the cluster does not regard it as the primary yet. A
+    /// detached backend may do so only if the cluster knows no primary or the backend status may be wrong.
+    ///
+    /// For example, B has replaced A, and the detached A reappears as a running primary. A does not become the holder,
+    /// because it lacks the commits of B.
     private boolean mayTakeOver(PrimaryRole role) {
         boolean open = replaced == NONE && (!certain || primary() == NONE);
         return !isOutdated(role.backend())
@@ -222,7 +253,10 @@ public final class PrimaryPermits {
                 && (isAttached(role.backend()) || open);
     }
 
-    /// Whether a node that is absent now has told of a later primary. All that was written there would be lost.
+    /// Whether a node that is now absent has reported a primary on a later timeline.
+    ///
+    /// For example, A runs as a primary on timeline 1. The host of B reported B on timeline 2 and then became
+    /// unreachable. If A became the holder, everything that was written to B would be lost.
     private boolean isBehindAbsent(PrimaryRole role) {
         return cluster.remotes().stream()
                 .filter(node -> !isPresent(node))
@@ -231,9 +265,10 @@ public final class PrimaryPermits {
                 .anyMatch(other -> other.timeline() > role.timeline());
     }
 
-    /// The database that was promoted last of those that run as a primary, without the one that is being replaced.
+    /// Returns the primary with the highest timeline, which is the one that was promoted last; null if there is none.
     ///
-    /// @param running false to take into account those that their hosts hold back, too
+    /// @param running true to consider only running primaries, except the one that is being replaced; false to consider
+    ///     all running primaries and those that are held back
     private @Nullable PrimaryRole latest(boolean running) {
         PrimaryRole latest = null;
         for (GuardedDatabases each : everywhere()) {
@@ -251,8 +286,11 @@ public final class PrimaryPermits {
         return latest;
     }
 
-    /// Whether another database was promoted after this one, though it may not run now. Not if its own timeline is unknown: a
-    /// new leader hears from some nodes before they have joined it.
+    /// Whether another backend was promoted after this one, even if that backend is not running now. For example, A on
+    /// timeline 1 is outdated if B is held back on timeline 2, because B may have commits that A lacks.
+    ///
+    /// The result is false if the timeline of this backend is unknown, because a new leader receives messages from some
+    /// nodes before they have joined it.
     private boolean isOutdated(int backend) {
         PrimaryRole latest = latest(false);
         int own = 0;
@@ -266,7 +304,8 @@ public final class PrimaryPermits {
 
     // Granting.
 
-    /// Whether permits end. Natives grant none, so where one takes part and may lead next, none may be needed.
+    /// Whether permits expire. The built-in watchdog grants no permits. If one is a member of the cluster, it may
+    /// become the next leader, so a primary must not depend on renewals.
     boolean isLimited() {
         return cluster.lease().isOn() && cluster.isAmongPgwatchdogs();
     }
@@ -277,7 +316,7 @@ public final class PrimaryPermits {
         if (said == null) {
             return Optional.empty();
         }
-        // First, because the permit must include it.
+        // This comes first, because it may change the holder that the permit must name.
         List<Integer> resuming = resumingOf(node.databases());
         Grant known = grants.get(node.id());
         Duration rest = isLimited() ? Duration.ZERO : PrimaryPermit.UNLIMITED;
@@ -301,15 +340,18 @@ public final class PrimaryPermits {
                         resuming));
     }
 
-    /// Whether this leader knows which database may write. Until then the permits of the last leader count, and those that a
-    /// database has at the first start.
+    /// Whether this leader knows which backend may accept writes. Until it does, each host keeps the permit of the
+    /// previous leader, or the initial permit that it has after its first start.
     boolean isDecided() {
         return !isLimited() || holder != NONE || replaced != NONE || (certain && primary() != NONE);
     }
 
-    /// Which of a node's databases may be the primary: the holder. While there is none, the one that the cluster takes for the
-    /// primary; while one is being replaced, any other attached one, because the new one must be permitted before it is
-    /// promoted.
+    /// Returns the backends of a node that may run as the primary. Normally this is only the holder. While there is no
+    /// holder, it is the backend that the cluster regards as the primary.
+    ///
+    /// During a failover it is every other attached backend that does not run as a primary yet, because the successor
+    /// needs its permit before it is promoted. For example, while A is being replaced, both B and C are permitted, but
+    /// only after A can no longer accept writes.
     List<Integer> allowedOf(List<Integer> guarded) {
         return guarded.stream().filter(this::isAllowed).toList();
     }
@@ -330,8 +372,11 @@ public final class PrimaryPermits {
         return certain && backend == primary() && !isPrimarySomewhere(backend);
     }
 
-    /// Which of a node's databases to end: the primary that is being replaced, and others that run as one beside the holder.
-    /// One that is attached may have been promoted by hand a moment ago: it may not write, but is left to the health check.
+    /// Returns the backends that a node must stop: the primary that is being replaced, and outdated or detached
+    /// backends that run as a primary in addition to the holder.
+    ///
+    /// For example, A is the holder, and an operator has just promoted the attached standby B by hand. B gets no
+    /// permit, but it is not stopped either. It is left to the health check.
     List<Integer> endingOf(Optional<GuardedDatabases> said) {
         if (said.isEmpty()) {
             return List.of();
@@ -346,11 +391,15 @@ public final class PrimaryPermits {
                 .toList();
     }
 
-    /// Which of a node's databases is to be the primary again: the one that was the last, if nobody at all is a primary. The
-    /// cluster must take it for the primary or know of none, and every node must be there to tell what it holds.
+    /// Returns the backend of a node that is to be resumed, that is, made the primary again. This is the last primary,
+    /// if no backend has taken its place. The cluster must regard that backend as the primary or know of no primary.
     ///
-    /// With a cluster record, only managed replication promotes. Otherwise A could be resumed here while B is being promoted
-    /// there: A would get the permit, and the record would name B.
+    /// Every node must be present to report which backends it holds back. For example, after a power failure the hosts
+    /// of A and C are back, but the host of B is not. A is not resumed, because B may have replaced it and may have
+    /// later commits.
+    ///
+    /// With a cluster record, only managed replication promotes a backend. Otherwise this method could resume A while
+    /// managed replication is promoting B. A would then get the permit, although the record names B.
     List<Integer> resumingOf(Optional<GuardedDatabases> said) {
         if (said.isEmpty()
                 || said.get().held().isEmpty()
@@ -438,7 +487,7 @@ public final class PrimaryPermits {
 
     // Replacing the primary.
 
-    /// The primary that this request puts another one in place of; -1 if none.
+    /// Returns the primary that this request replaces; -1 if none.
     private int replacedBy(FailoverRequest request) {
         int primary = primary();
         if (primary == NONE) {
@@ -454,13 +503,16 @@ public final class PrimaryPermits {
         return goes ? primary : NONE;
     }
 
-    /// Whether this request puts another database in place of the primary.
+    /// Whether this request replaces the primary with another backend.
     public boolean replaces(FailoverRequest request) {
         return replacedBy(request) != NONE;
     }
 
-    /// Whether a failover may be carried out: it replaces no primary, or the one that it replaces accepts no writes any
-    /// more. Otherwise has that one ended, and is to be asked again.
+    /// Whether a failover may be carried out. This is the case if it replaces no primary, or if the old primary can no
+    /// longer accept writes. Otherwise the fencing of the old primary begins, and the caller must ask again later.
+    ///
+    /// For example, a request to detach the standby C may proceed immediately. A request to detach the primary A waits
+    /// until the host of A reports that it has stopped A, or until the permit for A has expired.
     public boolean mayReplace(FailoverRequest request) {
         int old = replacedBy(request);
         if (old == NONE) {
@@ -475,7 +527,8 @@ public final class PrimaryPermits {
         }
         boolean replaceable = isReplaceable();
         if (replaceable && !successorsTold) {
-            // One that is promoted before it has its permit is suspended until the next beacon.
+            // A standby that is promoted before it has its permit is suspended until the next
+            // beacon.
             successorsTold = true;
             cluster.lease().askSoon();
         }
@@ -503,7 +556,10 @@ public final class PrimaryPermits {
         }
     }
 
-    /// Whether a database accepts no writes any more, whatever its host has last heard.
+    /// Whether a backend can no longer accept writes, regardless of which messages its host has received.
+    ///
+    /// For example, if the host of A is present, its report that it holds A back is normally the proof. If the host is
+    /// absent, A may still be accepting writes, and only the expiry of its permit is proof.
     private boolean isOver(int backend) {
         for (GuardedDatabases each : everywhere()) {
             if (each.guarded().contains(backend)) {
@@ -519,12 +575,16 @@ public final class PrimaryPermits {
                         .allMatch(node -> isPermitOver(node.id()));
     }
 
-    /// Whether an absent node guards the database, as far as it has ever said.
+    /// Whether a node guards the backend according to its last report. The node may be absent now.
     private static boolean isGuardOf(RemoteNode node, int backend) {
         return guards(node.databases(), backend);
     }
 
-    /// Whether no node can have a permit for another database: absent ones may have got one from an earlier leader.
+    /// Whether no node can have a permit for any other backend. An absent node may have received one from an earlier
+    /// leader.
+    ///
+    /// For example, a new leader wants to permit B while the host of C is absent. The previous leader may have
+    /// permitted C, so B has to wait until such a permit would have expired.
     private boolean isNobodyPermittedBut(int backend) {
         boolean awaited =
                 cluster.remotes().stream()
@@ -536,8 +596,8 @@ public final class PrimaryPermits {
         return !awaited && !another && !isWithdrawing();
     }
 
-    /// Until when the host of a database has been permitted to let it write, at the latest. No later permit includes one that is
-    /// being replaced.
+    /// The latest time until which the host of a backend may let it accept writes. Later permits do not extend this
+    /// time, because they exclude a backend that is being replaced.
     private MonotonicTime permittedUntil(int backend) {
         if (!isLimited()) {
             return MonotonicTime.NEVER;
@@ -559,20 +619,20 @@ public final class PrimaryPermits {
         return said.filter(it -> it.guarded().contains(backend)).isPresent();
     }
 
-    /// Whether the permit of the primary that is being replaced is over. One without an end is over when its host has had time to
-    /// end it.
+    /// Whether the permit of the primary that is being replaced has expired. An unlimited permit counts as expired when
+    /// the host has had enough time to stop the primary.
     private boolean hasLapsed() {
         return replacedUntil.isNever()
                 ? isLate()
                 : cluster.rules().isPermitOver(cluster.now(), replacedUntil);
     }
 
-    /// Whether a node that was told to end the primary has not done so in all the time that it should take.
+    /// Whether the time has passed within which a node should have stopped the old primary.
     private boolean isLate() {
         return replaced != NONE && cluster.now().hasReached(since.plus(END_MAX));
     }
 
-    /// Whether a primary that is replaced on purpose still has time to shut down.
+    /// Whether the old primary of a switchover still has time to shut down cleanly.
     private boolean isStopping() {
         return orderly && cluster.now().since(since).compareTo(ORDERLY_MAX) < 0;
     }
@@ -583,7 +643,7 @@ public final class PrimaryPermits {
         return cluster.rules().isPermitOver(cluster.now(), until.laterOf(earlierEnd));
     }
 
-    /// When to look again whether the primary may be replaced.
+    /// The next time at which to check whether the primary may be replaced.
     public MonotonicTime deadline() {
         if (!cluster.leadsLocally() || (replaced == NONE && holder != NONE)) {
             return MonotonicTime.NEVER;
