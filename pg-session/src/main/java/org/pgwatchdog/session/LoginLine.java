@@ -21,8 +21,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 
-/// Opens sessions with one server as one user, at most one at a time. Each is a new login that ends within its time
-/// limit, whatever the server does.
+/// A session factory for one server and one user, with at most one open session at a time. Each session is a new login,
+/// which succeeds or fails within its time limit regardless of how the server behaves.
 ///
 /// Logins go through a HikariCP pool of size one that is empty between two logins. The pool limits the wait to the
 /// millisecond; the driver's own time-outs have whole seconds and start again with each byte. The pool also guarantees

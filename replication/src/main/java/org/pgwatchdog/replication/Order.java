@@ -3,10 +3,11 @@ package org.pgwatchdog.replication;
 import java.time.Duration;
 import java.util.Objects;
 
-/// All that one node can ask of another. It has numbers and the name of a slot, never a command or SQL.
+/// A command that one pgwatchdog node sends to another. It contains only numbers and the name of a replication slot,
+/// never a shell command or SQL.
 ///
-/// @param backend the database that it is about; negative if none
-/// @param other a second backend, as its kind says; negative if none
+/// @param backend the backend that the command applies to; negative if none
+/// @param other a second argument, whose meaning depends on the kind; negative if none
 /// @param slot for [Kind#DROP_SLOT]
 /// @param forced for [Kind#REPLACE_PRIMARY], and for maintenance mode
 public record Order(Kind kind, int backend, int other, String slot, boolean forced) {

@@ -2,7 +2,7 @@ package org.pgwatchdog.vip;
 
 import java.util.List;
 
-/// The result of the cleanup at the start, which removes addresses that an earlier run left behind.
+/// The stale addresses that an earlier run left behind, and the result of removing them at startup.
 ///
 /// @param removed one line per address removed; empty if nothing had been left
 /// @param problems one line per address that could not be removed

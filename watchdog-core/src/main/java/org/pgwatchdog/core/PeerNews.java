@@ -7,12 +7,14 @@ import org.pgwatchdog.core.message.PeerAside;
 import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.model.WatchdogState;
 
-/// What one peer has reported about itself, in the order in which it was sent.
+/// The peer reports of one remote node: what that node has reported about itself, in the order in which it sent the
+/// reports.
 ///
-/// Two connections lead to each peer, and a packet on one may overtake an earlier one on the other. A standby that then
-/// heard of an election would leave the leader that it had just joined, and the virtual IP would be gone for a moment. So
-/// the content of a packet that was overtaken is replaced by what came before it and is newer. The packet itself still
-/// counts, because it may be an answer.
+/// There are two connections to each peer, so a packet on one connection can overtake an earlier packet on the other. A
+/// standby node could then receive an outdated report of an election and leave the leader that it has just joined, and
+/// the virtual IP would be unavailable for a moment. To prevent this, the content of an overtaken packet is replaced by
+/// the newer content that has already arrived. The packet itself is still processed, because it may be the reply to a
+/// request.
 ///
 /// Not thread-safe.
 public final class PeerNews {

@@ -2,10 +2,11 @@ package org.pgwatchdog.lifecheck.detect;
 
 import java.util.Optional;
 
-/// Decides by hosts outside the cluster (`np_targets`) whether this node is cut off. Not thread-safe.
+/// The network isolation detector, which uses hosts outside the cluster (`np_targets`) to decide whether this node is
+/// isolated. Not thread-safe.
 ///
-/// One answering host is enough. If none answers for several rounds in a row, this node is cut off. For a node that has
-/// never reached any host, the first failed round is enough.
+/// The node is not isolated as long as at least one host responds. It is isolated if no host responds for several
+/// consecutive rounds. If the node has never reached any host, the first failed round is enough.
 public final class Outside {
     private final int rounds;
     private boolean everReached;

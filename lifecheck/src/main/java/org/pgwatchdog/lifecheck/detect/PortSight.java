@@ -1,6 +1,6 @@
 package org.pgwatchdog.lifecheck.detect;
 
-/// The result of an attempt to connect to pgpool's port.
+/// The result of a port probe, which is an attempt to connect to the port of Pgpool-II.
 public enum PortSight {
     ACCEPTED,
     /// The host refused the connection, because no process listens.

@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.lifecheck.TimeSource;
 
-/// Limits repeated log messages. A new subject may be logged at once, later once per period with the number of
-/// suppressed messages. Thread-safe.
+/// A rate limiter for repeated log messages. The first message about a subject may be logged immediately. After that,
+/// one message per period may be logged, together with the number of suppressed messages. Thread-safe.
 public final class Complaints {
     /// Maximum number of remembered subjects. All further ones share one entry.
     private static final int SUBJECTS_MAX = 256;

@@ -5,7 +5,7 @@ import org.pgwatchdog.session.LoginLine;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.SessionException;
 
-/// The port of the local pgpool where clients log in.
+/// A login probe for the local Pgpool-II, which connects to the port that clients use.
 public final class PoolEntrance {
     /// Pgpool's words for a main node that is not its first backend (native `pool_read_kind`); they are not translated.
     private static final String MIXED_UP = "unable to read message kind";

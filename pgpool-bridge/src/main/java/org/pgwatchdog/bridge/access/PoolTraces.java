@@ -20,11 +20,12 @@ import org.pgwatchdog.core.model.BackendStatuses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The traces of a pgpool on this host that can be read without asking it: its process id and its status file (native
-/// `write_status_file`: written at each change of a backend's status). Stateless; any thread.
+/// The runtime files of the Pgpool-II on this host: its PID file and its status file. Both can be read without
+/// connecting to Pgpool-II, which writes the status file whenever the status of a backend changes (`write_status_file`
+/// in its source). Stateless and thread-safe.
 ///
 /// @param pidFile `pid_file_name`
-/// @param statusFile `pgpool_status` in the pool's work directory
+/// @param statusFile `pgpool_status` in the work directory of Pgpool-II
 public record PoolTraces(Path pidFile, Path statusFile) {
     private static final int PID_CHARACTERS_MAX = 32;
 

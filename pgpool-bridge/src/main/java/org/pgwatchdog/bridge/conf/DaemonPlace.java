@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/// The place where the daemon of a configuration listens for its own commands. It is found without checking the other
-/// settings. That is fast, and works with a file that the daemon itself would refuse, such as pgpool.conf without the
-/// overrides that the daemon gets.
+/// The location of the control socket, on which the daemon listens for pgwatchdog commands. The location is read from
+/// the configuration without validating the other settings. This is fast, and it also works with a file that the daemon
+/// would reject, such as pgpool.conf without the overrides that the daemon is started with.
 ///
 /// @param directory `control_socket_dir`, else `wd_ipc_socket_dir`, else its default
 /// @param wdPort this node's `wd_port<N>`, part of the socket's name

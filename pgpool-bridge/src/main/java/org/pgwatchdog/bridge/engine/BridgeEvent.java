@@ -16,8 +16,8 @@ public sealed interface BridgeEvent {
     /// This node has a new role. `known` is the cluster's backend status, if the core has one.
     record RoleChanged(PoolRole role, Optional<BackendStatuses> known) implements BridgeEvent {}
 
-    /// The leader has sent its backend status. A backend that is quarantined here stays so while it is up in that
-    /// status.
+    /// The backend status was received from the leader. A backend that this node has quarantined stays quarantined as
+    /// long as the received status shows it as up.
     record BookHeard(BackendStatuses statuses) implements BridgeEvent {}
 
     /// The answer to [BridgeAction.Want].

@@ -2,7 +2,7 @@ package org.pgwatchdog.bridge.engine;
 
 import java.util.List;
 
-/// What a backend is to a certain primary, as both report it at the same time.
+/// The replication relation between a backend and a given primary, based on what both servers report at the same time.
 public enum Following {
     /// The primary itself, and it is one.
     PRIMARY,

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.pgwatchdog.bridge.engine.BackendRole;
 
-/// What one backend reported about itself and its replication.
+/// A backend observation: the role, WAL position and replication state that one backend reported when it was queried.
 ///
 /// @param id the backend's number
 /// @param role [BackendRole#UNKNOWN] also if the login failed

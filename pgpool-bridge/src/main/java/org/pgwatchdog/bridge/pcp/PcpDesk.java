@@ -5,9 +5,9 @@ import java.util.concurrent.CompletionStage;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.wire.pcp.PcpNode;
 
-/// Answers the requests that [PcpServer] receives. Called on the server's event loop, so it must not block; the stages
-/// may be completed on any thread, within [PcpLimits#DESK_TIME_MAX]. A stage that fails, or a method that throws,
-/// becomes an error for the client.
+/// The PCP request handler, which answers the requests that [PcpServer] receives. Its methods are called on the
+/// server's event loop and must not block. The returned stages may be completed on any thread, within
+/// [PcpLimits#DESK_TIME_MAX]. If a stage fails or a method throws an exception, the client receives an error.
 public interface PcpDesk {
     /// The number of configured backends.
     CompletionStage<Reply<Integer>> nodeCount();

@@ -4,14 +4,15 @@ import java.util.List;
 import java.util.Objects;
 import org.pgwatchdog.database.WalPosition;
 
-/// What is known of one database at one moment.
+/// The instance status of one PostgreSQL server at one moment.
 ///
-/// @param backend its number in pgpool.conf
-/// @param systemId the same for all copies of one database; empty if unknown
-/// @param position how far it has written, or received; of one that does not answer, where its WAL files end. Zero if unknown
-/// @param server what a server tells that answers; [Server#UNKNOWN] for others
-/// @param trouble what keeps it from serving; [Trouble#NONE] if nothing does
-/// @param details what else matters for a failover
+/// @param backend the server's number in pgpool.conf
+/// @param systemId the system identifier, which a primary shares with its standbys; empty if unknown
+/// @param position the LSN up to which the server has written or received WAL; if it does not respond, the end of its
+///     WAL files. Zero if unknown
+/// @param server what the server reports over SQL; [Server#UNKNOWN] if it does not respond
+/// @param trouble the problem that keeps the server from serving clients; [Trouble#NONE] if there is none
+/// @param details further facts that a failover needs
 public record Report(
         int backend,
         State state,

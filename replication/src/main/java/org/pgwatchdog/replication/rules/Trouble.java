@@ -1,6 +1,6 @@
 package org.pgwatchdog.replication.rules;
 
-/// What keeps a database from serving, and what an operator can do.
+/// A problem that keeps a PostgreSQL server from serving clients, together with the remedy that an operator can apply.
 ///
 /// @param cause one sentence without the backend's name
 /// @param remedy one sentence

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
 
-/// The network device through which this host answers clients in other subnets: the one of its default route. An AWS
-/// route table may lead to another one.
+/// The egress interface of this host: the network device of its default route, through which it replies to clients in
+/// other subnets. An AWS route table may deliver the clients' packets to a different interface.
 ///
 /// @param routes the kernel's IPv4 routes, in the form of `/proc/net/route`
 /// @param devices a directory for each device, in the form of `/sys/class/net`

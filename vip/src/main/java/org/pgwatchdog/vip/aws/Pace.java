@@ -3,8 +3,8 @@ package org.pgwatchdog.vip.aws;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// The clock of the AWS methods: monotonic time, pauses, and the jitter that keeps nodes from acting at the same
-/// moments. Thread-safe.
+/// The retry clock of the AWS methods. It provides monotonic time, pauses, and the jitter that keeps nodes from acting
+/// at the same moment. Thread-safe.
 public interface Pace {
     /// The clock of this system.
     Pace SYSTEM =

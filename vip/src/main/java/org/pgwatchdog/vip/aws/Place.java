@@ -2,8 +2,8 @@ package org.pgwatchdog.vip.aws;
 
 import java.util.List;
 
-/// Where this node is in AWS. It does not change while an instance runs, so it is found out once. Texts are empty if
-/// they were not found out or are not needed.
+/// The location of this node's instance in AWS. The location does not change while the instance runs, so it is
+/// determined only once. A string is empty if its value could not be determined or is not needed.
 ///
 /// @param region such as `us-east-1`
 /// @param zone availability zone by name

@@ -1,6 +1,6 @@
 package org.pgwatchdog.vip.drift;
 
-/// The result of one attempt to repair.
+/// The repair result: the outcome of one attempt to correct a fault that a check of the virtual IP has found.
 public sealed interface Mended {
     /// The change was made, or it is unknown whether it was. The next check shows it.
     ///

@@ -1,6 +1,7 @@
 package org.pgwatchdog.vip.drift;
 
-/// What a monitor observed, from the viewpoint of this node. Whether it is correct depends on which node leads.
+/// An observation of the virtual IP that a monitor made from this node. Whether the observed state is the correct one
+/// depends on which node is the leader.
 public sealed interface Sighting {
     MonitorId monitor();
 

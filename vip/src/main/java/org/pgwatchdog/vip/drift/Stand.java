@@ -1,6 +1,6 @@
 package org.pgwatchdog.vip.drift;
 
-/// Whether this node holds the virtual IP during a check.
+/// The virtual IP ownership of this node: whether the node holds the address during a check.
 public sealed interface Stand {
     /// This node holds the address.
     ///

@@ -7,11 +7,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds out whether an event that kills this process may also kill the processes that it has started, including guards
-/// of the virtual IP.
+/// Detects the risk that the guard processes of the virtual IP are killed together with this process, which started
+/// them.
 ///
-/// That is possible in a container, whose processes all end with the first one; in a systemd service, which is killed
-/// as a whole (`KillMode`, `systemctl kill`); and where the kernel kills a whole control group when memory runs out.
+/// The risk exists in three cases. In a container, all processes terminate when the first one does. A systemd service
+/// is killed as a whole (`KillMode`, `systemctl kill`). The kernel may also kill a whole control group when memory runs
+/// out.
 public final class SharedFate {
     /// The PID namespace that the kernel itself creates; its number is fixed (`PROC_PID_INIT_INO`).
     private static final String FIRST_PID_SPACE = "pid:[4026531836]";

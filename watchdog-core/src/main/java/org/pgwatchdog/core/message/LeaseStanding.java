@@ -3,8 +3,9 @@ package org.pgwatchdog.core.message;
 import java.time.Duration;
 import org.pgwatchdog.core.model.VoteRecord;
 
-/// The lease state that a pgwatchdog node reports about itself: its vote and promise, and, as a leader or candidate,
-/// the term that it claims, the promise that it asks for and the term that it has released (docs/safety.md).
+/// The lease state that a pgwatchdog node reports about itself (docs/safety.md). Every node reports its last vote and
+/// promise. A leader or candidate also reports the term that it claims, the promise that it requests, and the term that
+/// it has released.
 ///
 /// @param record its last vote and promise
 /// @param claim the term in which it leads or is a candidate, 0 if it is neither

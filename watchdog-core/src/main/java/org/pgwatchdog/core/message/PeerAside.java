@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.pgwatchdog.core.model.HybridTime;
 import org.pgwatchdog.core.model.VipReach;
 
-/// The metadata of a packet between pgwatchdog nodes. It never reaches the core.
+/// Packet metadata that pgwatchdog nodes exchange in addition to the message. It is never passed to the core.
 ///
 /// @param stamp when the packet was sent, on the sender's hybrid clock; empty if not given
 /// @param vip whether the sender reaches the service through the virtual IP; empty if it cannot tell or does not report
