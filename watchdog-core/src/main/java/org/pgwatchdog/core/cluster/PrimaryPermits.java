@@ -18,7 +18,7 @@ import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.WatchdogState;
 
-/// The leader's side of primary fencing (docs/safety.md, "The primary"). A *permit* is a time-limited permission to
+/// The leader's side of primary fencing (docs/safety.md, "Fencing of the primary"). A *permit* is a time-limited permission to
 /// accept writes. This class decides which backend gets one, tracks when each node's permit expires, and determines
 /// when another backend may be promoted.
 ///
