@@ -1,0 +1,90 @@
+package org.pgwatchdog.daemon.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.pgwatchdog.daemon.reference.Markdown;
+import picocli.CommandLine;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/// Renders picocli's model of all visible commands as Markdown, independently of the terminal's width and colors.
+public final class CommandReference {
+    private static final int SYNOPSIS_WIDTH = 100;
+
+    private final Markdown page = new Markdown();
+
+    private CommandReference() {}
+
+    public static String markdown() {
+        CommandLine program =
+                Commands.commandLine()
+                        .setUsageHelpAutoWidth(false)
+                        .setUsageHelpWidth(SYNOPSIS_WIDTH);
+        CommandReference reference = new CommandReference();
+        reference.command(program.getCommandSpec(), 2);
+        return reference.page.text();
+    }
+
+    private void command(CommandSpec command, int level) {
+        page.heading(level, "`" + command.qualifiedName(" ") + "`");
+        page.paragraph(formatted(" ", command.usageMessage().description()));
+        String synopsis = new Help(command, Help.defaultColorScheme(Help.Ansi.OFF)).synopsis(0);
+        page.code(String.join("\n", synopsis.lines().toList()));
+        List<CommandSpec> subcommands =
+                command.subcommands().values().stream()
+                        .map(CommandLine::getCommandSpec)
+                        .filter(one -> !one.usageMessage().hidden())
+                        .toList();
+        page.table(
+                List.of("Command", "Purpose"),
+                subcommands.stream().map(CommandReference::summary).toList());
+        page.table(List.of("Argument", "Description"), arguments(command));
+        String footer = formatted("\n", command.usageMessage().footer());
+        if (!footer.isBlank()) {
+            page.paragraph("Examples:");
+            page.code(footer);
+        }
+        subcommands.forEach(one -> command(one, command.parent() == null ? level : level + 1));
+    }
+
+    private static List<String> summary(CommandSpec command) {
+        String anchor = command.qualifiedName("-");
+        return List.of(
+                "[`" + command.name() + "`](#" + anchor + ")",
+                formatted(" ", command.usageMessage().description()[0]));
+    }
+
+    private static List<List<String>> arguments(CommandSpec command) {
+        List<List<String>> rows = new ArrayList<>();
+        for (ArgSpec parameter : command.positionalParameters()) {
+            if (!parameter.hidden()) {
+                rows.add(row(parameter.paramLabel(), parameter));
+            }
+        }
+        for (OptionSpec option : command.options()) {
+            if (!option.hidden() && !option.usageHelp() && !option.versionHelp()) {
+                rows.add(row(String.join(", ", option.names()) + value(option), option));
+            }
+        }
+        return rows;
+    }
+
+    private static String value(OptionSpec option) {
+        if (option.arity().max() == 0) {
+            return "";
+        }
+        String value = "=" + option.paramLabel();
+        return option.arity().min() == 0 ? "[" + value + "]" : value;
+    }
+
+    private static List<String> row(String name, ArgSpec argument) {
+        return List.of("`" + name + "`", formatted(" ", argument.description()));
+    }
+
+    /// picocli treats help texts as format strings.
+    private static String formatted(String separator, String... lines) {
+        return String.join(separator, lines).replaceAll("(?<!%)%n", "\n").replace("%%", "%");
+    }
+}
