@@ -19,36 +19,37 @@ final class NotifyCommand {
             """
             Usage: pgwatchdog notify EVENT --node N [OPTION VALUE ...] (-f FILE ... | --socket PATH)
 
-            Tells the local daemon what the local pgpool did, and waits until the cluster has dealt with
-            it (at most 120 s). EVENT is failover, failback or follow_primary. Values may be empty where
-            pgpool has none to give.
+            Reports an event of the local Pgpool-II to the local daemon, and waits up to 120 seconds
+            until the cluster has processed it. EVENT is failover, failback or follow_primary. A value
+            may be empty if Pgpool-II does not provide it.
 
-              --node %d  --host %h  --port %p  --data-dir %D        the backend it is about
+              --node %d  --host %h  --port %p  --data-dir %D        the affected backend
               --new-main %m  --new-main-host %H  --new-main-port %r  --new-main-data-dir %R
               --old-main %M
               --old-primary %P  --old-primary-host %N  --old-primary-port %S
-              --by-operator        a person ordered it: do not take it for a failure
-              --no-wait            do not wait for the daemon's answer
-              -f, --file FILE      configuration, to find the daemon; later files override
-              --node-id N          this watchdog node's id; default: the file pgpool_node_id beside FILE
+              --by-operator        requested by an operator; not treated as a failure
+              --no-wait            do not wait for the daemon's response
+              -f, --file FILE      configuration that locates the daemon; later files override
+              --node-id N          this node's ID; default: from pgpool_node_id in FILE's directory
               --socket PATH        the daemon's control socket, instead of -f
-              -h, --help           this text
+              -h, --help           show this help
 
-            In relay mode the daemon has a spool directory, PATH.notices, and the command takes some
-            hundredths of a second. Java is started, which takes longer, where there is none, and where
-            FILE includes others or quotes its values in unusual ways; --socket avoids the reading.
+            In relay mode, the daemon has a spool directory, PATH.notices, and the command takes a few
+            hundredths of a second. The command takes longer if it must start Java. That is the case if
+            there is no spool directory, or if FILE includes other files or uses unusual quoting. With
+            --socket, FILE is not read.
 
-            Lines for pgpool.conf, each on one line (here broken), besides
-            search_primary_node_timeout = 10:
+            Set search_primary_node_timeout = 10 in pgpool.conf, and add the following settings. Write
+            each setting on a single line:
             @LINES@
-            Leave out follow_primary_command if you have no such command: with it, pgpool detaches
-            all other standbys when there is a new primary. Leave out %N and %S: on them, pgpool 4.1
-            before 4.1.9 and 4.2 before 4.2.6 crash if they know no primary.
-            The operator's own commands stand in the file given last to the daemon; it runs them once in
-            the cluster. pgpool's user must be the daemon's user, root, or in the
-            group control_socket_group.
+            Omit follow_primary_command if you have no such command of your own. If it is set, Pgpool-II
+            detaches all other standbys when there is a new primary. Omit %N and %S with Pgpool-II 4.1
+            before 4.1.9 and 4.2 before 4.2.6, which crash on them if no primary is known.
+            Put your own commands in the last configuration file that the daemon reads. The daemon runs
+            them once per cluster. Pgpool-II must run as the daemon's user, as root, or as a member of
+            the group control_socket_group.
 
-            Exit codes: 0 done, 1 failed, 2 bad usage or configuration, 3 daemon not reachable.
+            Exit codes: 0 done, 1 failed, 2 invalid usage or configuration, 3 daemon not reachable.
 
             Examples:
               pgwatchdog notify failover --node 1 -f /etc/pgpool2/pgpool.conf

@@ -30,20 +30,21 @@ final class RunCommand {
             """
             Usage: pgwatchdog run [-f FILE ...] [--node-id N] [--dump-dir DIR]
 
-            Runs the watchdog of one node in the foreground. Prints one line "ready" on standard
-            output when its listeners are up; the log goes to standard error.
+            Runs the daemon of one node in the foreground. It prints the line "ready" on standard
+            output when it is listening on its ports. The log goes to standard error.
 
-              -f, --file FILE    configuration in the syntax of pgpool.conf; later files override;
-                                 default: the pgpool.conf of this host, and over it
+              -f, --file FILE    configuration file in the syntax of pgpool.conf; later files override
+                                 earlier ones; default: this host's pgpool.conf, then
                                  /etc/pgwatchdog/pgwatchdog.conf
-              --node-id N        this node's id; default: the file pgpool_node_id beside the first FILE
-              --dump-dir DIR     where the flight recorder is written; default: control_socket_dir
-              -h, --help         this text
+              --node-id N        this node's ID; default: read from the file pgpool_node_id in the
+                                 directory of the first FILE
+              --dump-dir DIR     directory for flight recorder files; default: control_socket_dir
+              -h, --help         show this help
 
-            SIGTERM and SIGINT end the node in order, SIGHUP reads the configuration again.
-            Started by systemd (Type=notify), it does not fail at once if an address of this host is not
-            up yet or a stopping pgpool still has a port: it waits, and "systemctl status" says for what.
-            Exit codes: 0 ended in order, 1 failed, 2 bad usage or configuration.
+            SIGTERM and SIGINT shut the daemon down cleanly. SIGHUP reloads the configuration.
+            Under systemd (Type=notify), the daemon waits if an address of this host is not up yet, or
+            if a Pgpool-II that is stopping still uses a port. "systemctl status" shows the reason.
+            Exit codes: 0 clean shutdown, 1 failed, 2 invalid usage or configuration.
 
             Examples:
               pgwatchdog run -f /etc/pgpool2/pgpool.conf

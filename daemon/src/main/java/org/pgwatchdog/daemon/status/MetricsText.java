@@ -69,65 +69,85 @@ public final class MetricsText {
         metrics.readiness(status.vip().readiness());
         metrics.repairs(vip);
         metrics.calls(vip.calls());
-        metrics.gauge("core_backlog", "Events that wait for the core.", backlog);
+        metrics.gauge(
+                "core_backlog", "Number of events waiting to be processed by the core.", backlog);
         metrics.gauge(
                 "state_dir_writable", "1 while this node can write to state_dir.", bit(stateKept));
         metrics.gauge(
                 "clock_seconds",
-                "This host's wall clock, in seconds since 1970.",
+                "This host's system time, in seconds since the Unix epoch.",
                 status.at().toEpochMilli() / 1e3);
         return metrics.text.append(format.end()).toString();
     }
 
     private void cluster(StatusDocument status) {
         ClusterSnapshot cluster = status.cluster();
-        family("build", "info", "The version of this daemon.");
+        family("build", "info", "The version of pgwatchdog.");
         sample(label("version", status.version()), 1);
-        gauges("state", "The local watchdog state.");
+        gauges("state", "The watchdog state of this node.");
         for (WatchdogState state : WatchdogState.values()) {
             sample(label("state", state.label()), bit(state == cluster.localNode().state()));
         }
         String role = StatusDocument.roleOf(cluster, cluster.localNode());
-        gauges("role", "The local role: leader with the VIP due, joined standby, neither.");
+        gauges(
+                "role",
+                "This node's role: active (leader with a quorum), standby (follows the leader) or"
+                        + " down.");
         for (String candidate : List.of("active", "standby", "down")) {
             sample(label("role", candidate), bit(candidate.equals(role)));
         }
         gauge(
                 "quorum",
-                "1 exists, 0 on the edge, -1 absent, -2 no leader.",
+                "Quorum status: 1 present, 0 exactly half of the votes, -1 absent, -2 no leader.",
                 cluster.quorum().code());
-        gauge("votes_required", "Votes a majority needs.", cluster.votesRequired());
-        gauge("members", "Nodes that count for the quorum.", cluster.memberRemoteCount() + 1.0);
+        gauge(
+                "votes_required",
+                "Number of votes required for a majority.",
+                cluster.votesRequired());
+        gauge(
+                "members",
+                "Number of nodes that count toward the quorum.",
+                cluster.memberRemoteCount() + 1.0);
         cluster.witness().ifPresent(this::witness);
-        gauge("standbys", "Standbys joined to the leader.", cluster.standbyCount());
-        gauge("term", "Term of the current leader, 0 if it has none.", (double) cluster.term());
-        gauge("paused", "1 while elections and VIP moves are paused.", bit(cluster.paused()));
+        gauge(
+                "standbys",
+                "Number of standby nodes that have joined the leader.",
+                cluster.standbyCount());
+        gauge(
+                "term",
+                "Election term of the current leader, or 0 if it has none.",
+                (double) cluster.term());
+        gauge(
+                "paused",
+                "1 while elections and moves of the virtual IP are paused.",
+                bit(cluster.paused()));
         gauge("vip_held", "1 while this node holds the virtual IP.", bit(status.vip().held()));
         gauge(
                 "escalated",
-                "1 once this node has started to raise the virtual IP.",
+                "1 once this node has started to assign the virtual IP.",
                 bit(cluster.escalated()));
         status.vip()
                 .leaseRemaining()
                 .ifPresent(rest ->
                         gauge(
                                 "lease_remaining_seconds",
-                                "Rest of the VIP's lease.",
+                                "Remaining time of the lease on the virtual IP.",
                                 seconds(rest)));
     }
 
     private void witness(WitnessStanding witness) {
         gauge(
                 "witness_ready",
-                "1 while the witness store could stand in for a node.",
+                "1 while the witness store could replace the vote of a missing node.",
                 bit(witness.ready()));
         gauge(
                 "witness_supports",
-                "1 while this node leads with the witness store.",
+                "1 while this node is the leader with the vote of the witness store.",
                 bit(witness.supports()));
         gauge(
                 "witness_behind",
-                "1 while this leader leaves the backends to the absent node.",
+                "1 while this leader performs no backend failover because the absent node may"
+                        + " have newer data.",
                 bit(witness.behind()));
     }
 
@@ -136,26 +156,26 @@ public final class MetricsText {
             ReachReport.Vip vip = reach.vip().get();
             gauge(
                     "vip_reachable",
-                    "1 if a pool greeted this node through the virtual IP.",
+                    "1 if Pgpool-II responded to this node's probe through the virtual IP.",
                     bit(vip.ok()));
             if (vip.latency().isPresent()) {
                 gauge(
                         "vip_probe_seconds",
-                        "Time until a pool greeted through the virtual IP.",
+                        "Response time of Pgpool-II to the probe through the virtual IP.",
                         seconds(vip.latency().get()));
             }
         }
         if (reach.outside().isPresent()) {
             gauge(
                     "outside_reached",
-                    "1 unless none of the np_targets answers.",
+                    "0 if none of the hosts in np_targets responds, otherwise 1.",
                     bit(reach.outside().get().reached()));
         }
         reach.zone().ifPresent(this::zone);
     }
 
     private void zone(ReachReport.Zone zone) {
-        gauges("zone_state", "The availability zone's state.");
+        gauges("zone_state", "The state of the AWS Availability Zone.");
         for (String state : ZONE_STATES) {
             sample(
                     label("zone", zone.name()) + "," + label("state", state),
@@ -166,14 +186,14 @@ public final class MetricsText {
     private void nodeReports(StatusDocument status) {
         gauges(
                 "peer_vip_reachable",
-                "1 if the peer says that it is served through the virtual IP.");
+                "1 if the peer reports that it can reach Pgpool-II through the virtual IP.");
         for (NodeSnapshot node : remotes(status.cluster())) {
             ReachReport.Peer report = status.vip().reach().peers().get(node.id());
             if (report != null) {
                 sample(labelsOf(node), bit(report.ok()));
             }
         }
-        gauges("pgpool_up", "1 while a node's own pgpool runs, as that node says.");
+        gauges("pgpool_up", "1 while the node reports that its Pgpool-II is running.");
         for (NodeSnapshot node : status.cluster().nodes()) {
             status.pgpoolUp().apply(node.id()).ifPresent(up -> sample(labelsOf(node), bit(up)));
         }
@@ -181,7 +201,9 @@ public final class MetricsText {
 
     private void backends(StatusDocument status) {
         List<PoolConfig.Backend> all = status.backends().configured();
-        gauges("backend_up", "1 while the pools use this PostgreSQL server, 0 if it is down.");
+        gauges(
+                "backend_up",
+                "1 while Pgpool-II uses this PostgreSQL server, 0 if it is marked as down.");
         for (int id = 0; id < all.size(); id++) {
             switch (status.statusOf(id)) {
                 case "up", "waiting" -> sample(labelsOf(id, all), 1);
@@ -189,11 +211,15 @@ public final class MetricsText {
                 default -> {} // The status is unknown, or the backend is not used.
             }
         }
-        gauges("backend_primary", "The number of the PostgreSQL primary, -1 while there is none.");
+        gauges(
+                "backend_primary",
+                "The backend number of the PostgreSQL primary, or -1 if there is none.");
         status.cluster()
                 .backends()
                 .ifPresent(known -> sample("", Math.max(-1, known.primaryNodeId())));
-        gauges("backend_lag_bytes", "How much of the primary's log this server has not replayed.");
+        gauges(
+                "backend_lag_bytes",
+                "Amount of the primary's WAL that this server has not replayed.");
         for (int id = 0; id < all.size(); id++) {
             String labels = labelsOf(id, all);
             status.backends().lagBytes().apply(id).ifPresent(lag -> sample(labels, (double) lag));
@@ -202,7 +228,8 @@ public final class MetricsText {
         if (!reports.isEmpty()) {
             gauges(
                     "backend_trouble",
-                    "1 while this server needs an operator; pgwatchdog status says why.");
+                    "1 while this server needs an operator's attention; pgwatchdog status shows the"
+                            + " reason.");
             for (Report report : reports) {
                 sample(labelsOf(report.backend(), all), bit(!report.trouble().isNone()));
             }
@@ -216,11 +243,12 @@ public final class MetricsText {
                 bit(forecast.isReady()));
         gauge(
                 "failover_loss_bytes",
-                "How much of the primary's WAL the best standby has not received.",
+                "Amount of the primary's WAL that the best standby has not received.",
                 (double) forecast.lossBytes());
         gauges(
                 "failover_warning",
-                "1 for each kind of problem of a server that would delay a failover or surface after it.");
+                "1 for each kind of server problem that would delay a failover or cause trouble"
+                        + " after it.");
         // Prometheus rejects a second sample with the same labels.
         forecast.warnings().stream()
                 .map(warning ->
@@ -235,9 +263,9 @@ public final class MetricsText {
         List<NodeSnapshot> peers = remotes(cluster);
         gauges("peer_reachable", "1 while a connection to the peer is up.");
         peers.forEach(node -> sample(labelsOf(node), bit(node.reachable())));
-        gauges("peer_state_code", "The peer's recorded watchdog state code.");
+        gauges("peer_state_code", "The last known watchdog state of the peer, as a numeric code.");
         peers.forEach(node -> sample(labelsOf(node), node.state().code()));
-        gauges("peer_last_heard_seconds", "Time since the peer's last packet.");
+        gauges("peer_last_heard_seconds", "Time since the last packet was received from the peer.");
         for (NodeSnapshot node : peers) {
             node.lastHeard().ifPresent(age -> sample(labelsOf(node), seconds(age)));
         }
@@ -246,34 +274,50 @@ public final class MetricsText {
     private void suspicions(StatusDocument status) {
         gauges(
                 "peer_suspicion_phi",
-                "How unusual the silence of the peer's heartbeats is; 8 and more is suspicious.");
+                "Suspicion level (phi) of the peer's missing heartbeats; the peer is suspected at"
+                        + " 8 or more.");
         for (NodeSnapshot node : remotes(status.cluster())) {
             status.suspicionOf(node).ifPresent(one -> sample(labelsOf(node), one.phi()));
         }
-        gauges("peer_suspected", "1 while the peer is suspected, which decides nothing.");
+        gauges(
+                "peer_suspected",
+                "1 while the peer is suspected to have failed. This is informational and triggers"
+                        + " no action.");
         for (NodeSnapshot node : remotes(status.cluster())) {
             status.suspicionOf(node).ifPresent(one -> sample(labelsOf(node), bit(one.suspected())));
         }
     }
 
     private void takeover(Takeover last) {
-        gauges("last_takeover_seconds", "Phases of the last change of leadership.");
+        gauges("last_takeover_seconds", "Duration of each phase of the last leader change.");
         sample(label("phase", "detect"), seconds(last.detect()));
         sample(label("phase", "elect"), seconds(last.elect()));
         last.acquire().ifPresent(time -> sample(label("phase", "acquire"), seconds(time)));
     }
 
     private void counters(Figures figures, long takeovers) {
-        counter("core_steps", "Steps of the core.", figures.steps());
+        counter("core_steps", "Number of processing steps executed by the core.", figures.steps());
         counter(
                 "packets_received",
                 "Packets received from identified peers.",
                 figures.packetsReceived());
-        counter("packets_sent", "Packets handed to the peer connections.", figures.packetsSent());
-        counter("send_failures", "Packets no connection took.", figures.sendFailures());
-        counter("connect_failures", "Failed attempts to connect.", figures.connectFailures());
-        counter("leaders_seen", "Leaders seen taking over.", takeovers);
-        family("notices", "counter", "Facts told by the core, by code.");
+        counter(
+                "packets_sent",
+                "Packets passed to peer connections for sending.",
+                figures.packetsSent());
+        counter(
+                "send_failures",
+                "Packets that were not sent because no connection accepted them.",
+                figures.sendFailures());
+        counter(
+                "connect_failures",
+                "Failed connection attempts to peers.",
+                figures.connectFailures());
+        counter(
+                "leaders_seen",
+                "Number of times this node has seen a leader take over.",
+                takeovers);
+        family("notices", "counter", "Events reported by the core, by event code.");
         for (NoticeCode code : NoticeCode.values()) {
             sample(
                     label("code", code.name().toLowerCase(Locale.ROOT)),
@@ -287,17 +331,19 @@ public final class MetricsText {
         }
         gauges(
                 "vip_monitor_ok",
-                "1 while what the monitor watches is as it should be, 0 also while it cannot look.");
+                "1 while the monitor finds no problem, 0 if it finds one or cannot perform its"
+                        + " check.");
         monitors.forEach(monitor -> sample(labelsOf(monitor), bit(monitor.ok())));
         gauges(
                 "vip_monitor_problem_code",
-                "The code of what is wrong now, 100 more for a warning; 0 while nothing is.");
+                "Code of the current problem, plus 100 for a warning, or 0 if there is no"
+                        + " problem.");
         for (MonitorReport monitor : monitors) {
             sample(labelsOf(monitor), monitor.problem().map(KnownProblem::code).orElse(0));
         }
         gauges(
                 "vip_monitor_since_seconds",
-                "When the monitor came into its state, in seconds since 1970.");
+                "Time of the monitor's last state change, in seconds since the Unix epoch.");
         monitors.forEach(one -> sample(labelsOf(one), (double) one.since().getEpochSecond()));
     }
 
@@ -305,7 +351,7 @@ public final class MetricsText {
         if (readiness.isEmpty()) {
             return;
         }
-        gauges("vip_ready", "1 while the method could raise the virtual IP on this node.");
+        gauges("vip_ready", "1 while the method could assign the virtual IP to this node.");
         readiness.forEach(report -> sample(label("method", report.method()), bit(report.ready())));
     }
 
@@ -313,7 +359,10 @@ public final class MetricsText {
         if (vip.repairs().isEmpty()) {
             return;
         }
-        family("vip_drift_repairs", "counter", "Drifts of the virtual IP that were repaired.");
+        family(
+                "vip_drift_repairs",
+                "counter",
+                "Number of unexpected changes to the virtual IP that were repaired.");
         new TreeMap<>(vip.repairs())
                 .forEach((method, count) -> sample(label("method", method), (double) count));
     }
@@ -322,7 +371,7 @@ public final class MetricsText {
         if (calls.isEmpty()) {
             return;
         }
-        family("aws_call_seconds", "histogram", "Time that calls of AWS took, by action.");
+        family("aws_call_seconds", "histogram", "Duration of AWS API calls, by action.");
         for (CallFigure call : calls) {
             String action = label("action", call.action());
             for (int i = 0; i < call.buckets().size(); i++) {
@@ -333,7 +382,7 @@ public final class MetricsText {
             sample("_count", action, (double) call.calls());
             sample("_sum", action, call.seconds());
         }
-        family("aws_call_errors", "counter", "Calls of AWS that failed, by action and kind.");
+        family("aws_call_errors", "counter", "Failed AWS API calls, by action and kind of error.");
         for (CallFigure call : calls) {
             String action = label("action", call.action());
             new TreeMap<>(call.errors())

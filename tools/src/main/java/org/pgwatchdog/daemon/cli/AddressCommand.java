@@ -20,8 +20,9 @@ import picocli.CommandLine.Spec;
         name = "address",
         mixinStandardHelpOptions = true,
         description = {
-            "Adds an address to a network device of this host, or deletes it, and verifies that.",
-            "For scripts and repairs: the daemon does this by itself with vip_method = 'address'."
+            "Adds or deletes an address on a network device of this host, and verifies the result.",
+            "Use it for scripts and repairs. With vip_method = 'address', the daemon does this"
+                    + " automatically."
         },
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {AddressCommand.Add.class, AddressCommand.Delete.class},
@@ -30,7 +31,7 @@ import picocli.CommandLine.Spec;
             "  pgwatchdog address add --device eth0 --vip 20.0.0.50",
             "  pgwatchdog address del --device eth0 --vip 20.0.0.50",
             "",
-            "Exit codes: 0 done, 1 failed, 2 bad usage."
+            "Exit codes: 0 success, 1 failure, 2 invalid usage."
         })
 final class AddressCommand extends CommandGroup {
     /// Time limit for reading and changing the kernel's tables, which normally takes milliseconds.
@@ -50,7 +51,8 @@ final class AddressCommand extends CommandGroup {
                 paramLabel = "IP[/LEN]",
                 required = true,
                 description =
-                        "The address and its prefix length; default for LEN: 32, with IPv6 128.")
+                        "The address and its prefix length. LEN defaults to 32 for IPv4 and 128"
+                                + " for IPv6.")
         private String vip = "";
 
         /// @throws BadConfiguration if an option is invalid
@@ -89,9 +91,10 @@ final class AddressCommand extends CommandGroup {
             name = "add",
             mixinStandardHelpOptions = true,
             description = {
-                "Puts the address on the device, and takes it from any other one; announces it to the"
-                        + " neighbours once; reads it back.",
-                "An address that is there already is no error. Needs root, or CAP_NET_ADMIN and CAP_NET_RAW."
+                "Adds the address to the device, and removes it from any other device.",
+                "The command announces the address to the neighbors once and verifies the result."
+                        + " It is not an error if the address is already assigned. Requires root,"
+                        + " or CAP_NET_ADMIN and CAP_NET_RAW."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -114,8 +117,9 @@ final class AddressCommand extends CommandGroup {
             name = "del",
             mixinStandardHelpOptions = true,
             description = {
-                "Takes the address from the device and makes sure that it is gone.",
-                "An address that is not there is no error. Needs root, or CAP_NET_ADMIN."
+                "Removes the address from the device, and verifies the result.",
+                "It is not an error if the address is not assigned. Requires root or"
+                        + " CAP_NET_ADMIN."
             },
             footerHeading = "%nExamples:%n",
             footer = {"  pgwatchdog address del --device lo --vip 20.0.0.50"})

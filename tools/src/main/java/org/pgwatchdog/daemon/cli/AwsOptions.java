@@ -27,13 +27,13 @@ import picocli.CommandLine.Option;
 @Command(
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:done, or all is well",
-            "2:bad usage or configuration",
-            "5:a call to AWS failed",
-            "6:the time limit was reached",
-            "7-11:not as it should be; the help of pgwatchdog route, eip and dns lists the codes",
-            "99:an error of pgwatchdog itself",
-            "105-111:the same as 5 to 11, but only a warning"
+            "0:success, or the check found no problem",
+            "2:invalid usage or configuration",
+            "5:an AWS API call failed",
+            "6:the timeout expired",
+            "7-11:a problem was found; see the help of pgwatchdog route, eip and dns",
+            "99:internal error in pgwatchdog",
+            "105-111:the same as 5 to 11, but reported as a warning"
         })
 final class AwsOptions {
     private static final BigDecimal TIMEOUT_MAX = BigDecimal.valueOf(600);
@@ -42,60 +42,63 @@ final class AwsOptions {
             names = {"-f", "--file"},
             paramLabel = "FILE",
             description = {
-                "Configuration file for what no option gives; may be repeated, later files override"
-                        + " earlier ones.",
-                "Default: none; a command that only looks reads those of this host if an option that it"
-                        + " needs is missing."
+                "Configuration file that supplies the values not given as options. May be"
+                        + " repeated; later files override earlier ones.",
+                "By default no file is read, except that a read-only command reads this host's"
+                        + " configuration files if a required option is missing."
             })
     private List<Path> files = new ArrayList<>();
 
     @Option(
             names = "--node-id",
             paramLabel = "N",
-            description = "This node's id; default: the file pgpool_node_id beside the first FILE.")
+            description =
+                    "This node's ID; default: read from the file pgpool_node_id in the directory"
+                            + " of the first FILE.")
     private @Nullable Integer nodeId;
 
     @Option(
             names = "--region",
             paramLabel = "REGION",
             description =
-                    "Default: the configured one, else AWS_REGION, the profile's, that of this instance.")
+                    "AWS region; default: the configured region, then AWS_REGION, then the"
+                            + " profile's region, then this instance's region.")
     private @Nullable String region;
 
     @Option(
             names = "--endpoint-url-ec2",
             paramLabel = "URL",
-            description = "EC2 API to use, instead of AWS's own.")
+            description = "Override the endpoint of the EC2 API.")
     private @Nullable URI ec2;
 
     @Option(
             names = "--endpoint-url-route53",
             paramLabel = "URL",
-            description = "Route 53 API to use, instead of AWS's own.")
+            description = "Override the endpoint of the Route 53 API.")
     private @Nullable URI route53;
 
     @Option(
             names = "--endpoint-url-imds",
             paramLabel = "URL",
-            description = "Instance metadata service to use, instead of AWS's own.")
+            description = "Override the endpoint of the instance metadata service.")
     private @Nullable URI imds;
 
     @Option(
             names = "--endpoint-url-sts",
             paramLabel = "URL",
-            description = "Security token service (STS) to use, instead of AWS's own.")
+            description = "Override the endpoint of the Security Token Service (STS).")
     private @Nullable URI sts;
 
     @Option(
             names = "--role-arn",
             paramLabel = "ARN",
-            description = "Role to assume for route tables of another account.")
+            description = "IAM role to assume for route tables in another account.")
     private @Nullable String roleArn;
 
     @Option(
             names = "--role-external-id",
             paramLabel = "ID",
-            description = "External id that the role's owner asks for.")
+            description = "External ID that is required to assume the role.")
     private @Nullable String roleExternalId;
 
     @Option(
@@ -108,7 +111,7 @@ final class AwsOptions {
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "10",
-            description = "Time limit of the command; default: ${DEFAULT-VALUE}.")
+            description = "Timeout for the command; default: ${DEFAULT-VALUE}.")
     private BigDecimal timeout = BigDecimal.TEN;
 
     @Option(names = "--json", description = "Print one line of JSON.")

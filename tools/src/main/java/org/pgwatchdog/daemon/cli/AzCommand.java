@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "az",
         mixinStandardHelpOptions = true,
-        description = "Checks the state of an AWS availability zone.",
+        description = "Checks the state of an AWS Availability Zone.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = AzCommand.Check.class,
         footerHeading = "%nExamples:%n",
@@ -20,11 +20,12 @@ final class AzCommand extends CommandGroup {
             name = "check",
             mixinStandardHelpOptions = true,
             description = {
-                "Checks what AWS says about a zone.",
-                "Exit code 0: AWS calls it available, information or constrained; 8: unavailable; 108:"
-                        + " impaired, or a state that pgwatchdog does not know; 5: there is no such zone.",
-                "That is the state of AWS's control plane: a zone may be cut off and still be called"
-                        + " available."
+                "Checks the state that AWS reports for an Availability Zone.",
+                "The exit code is 0 for the states available, information and constrained, 8 for"
+                        + " unavailable, 108 for impaired or an unknown state, and 5 if the zone"
+                        + " does not exist.",
+                "The state comes from the AWS control plane. A zone can be unreachable and still"
+                        + " be reported as available."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -36,7 +37,9 @@ final class AzCommand extends CommandGroup {
         @Option(
                 names = "--az",
                 paramLabel = "AZ",
-                description = "Name or id; default: the configured one, else this instance's.")
+                description =
+                        "Name or ID of the zone; default: the configured zone, or else this"
+                                + " instance's zone.")
         private @Nullable String zone;
 
         @Override

@@ -21,16 +21,17 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Lists every error in a configuration, with file and line.",
-            "Run it after each change, before a reload or a start. It reads files, and looks whether this"
-                    + " host is the node that they say; pgwatchdog doctor also checks the rest of this host and the"
-                    + " network. Warnings do not change the exit code."
+            "Run it after each change, before you reload or start the daemon. It reads the files"
+                    + " and checks that this host is the node that they describe. To check the"
+                    + " rest of this host and the network, use pgwatchdog doctor. Warnings do not"
+                    + " affect the exit code."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog check-config",
             "  pgwatchdog check-config -f pgpool.conf -f pgwatchdog.conf --node-id 1",
             "",
-            "Exit codes: 0 usable, 2 not usable, or bad usage."
+            "Exit codes: 0 valid configuration, 2 invalid configuration or usage."
         })
 final class CheckConfigCommand implements Callable<Integer> {
     @Mixin private ConfigFiles config = new ConfigFiles();

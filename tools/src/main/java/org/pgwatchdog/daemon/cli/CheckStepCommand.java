@@ -10,15 +10,15 @@ import picocli.CommandLine.Option;
 abstract class CheckStepCommand extends StepCommand {
     @Option(
             names = "--warn",
-            description = "Report every problem as a warning: the exit code is higher by 100.")
+            description = "Report every problem as a warning, which adds 100 to the exit code.")
     private boolean warn;
 
     @Option(
             names = "--on-api-error",
             paramLabel = "warn|fail",
             description =
-                    "Whether a call that fails is a warning (105, 106) or an error (5, 6);"
-                            + " default: aws_on_api_error of -f FILE, else fail.")
+                    "Whether a failed API call is a warning (exit code 105 or 106) or an error (5"
+                            + " or 6); default: aws_on_api_error from -f FILE, or else fail.")
     private @Nullable OnApiError onApiError;
 
     @Override

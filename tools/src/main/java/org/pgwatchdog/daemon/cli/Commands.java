@@ -17,7 +17,9 @@ import picocli.CommandLine.Spec;
         name = "pgwatchdog",
         mixinStandardHelpOptions = true,
         versionProvider = VersionText.class,
-        description = "Keeps Pgpool-II highly available: replaces its watchdog, node by node.",
+        description =
+                "Keeps Pgpool-II highly available. It replaces the built-in watchdog, one node at"
+                        + " a time.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             SetupCommand.class,
@@ -53,16 +55,16 @@ import picocli.CommandLine.Spec;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  pgwatchdog demo               # what a takeover looks like",
-            "  pgwatchdog setup --dry-run    # what this host needs; changes nothing",
-            "  pgwatchdog doctor             # what would keep a failover from working",
-            "  pgwatchdog status             # who leads, and who has the virtual IP",
+            "  pgwatchdog demo               # watch a takeover on this machine",
+            "  pgwatchdog setup --dry-run    # preview the setup of this host",
+            "  pgwatchdog doctor             # find problems that would prevent a failover",
+            "  pgwatchdog status             # show the leader and the virtual IP",
             "",
             "pgwatchdog COMMAND --help shows the options of a command, with examples.",
             "",
-            "Exit codes: 0 done, 1 failed, 2 bad usage or configuration,",
-            "3 daemon not reachable. The single AWS steps also have 5 to 11 and 99, and for",
-            "warnings 105 to 111: see their own help."
+            "Exit codes: 0 done, 1 failed, 2 invalid usage or configuration,",
+            "3 daemon not reachable. The AWS commands also use 5 to 11 and 99 for errors,",
+            "and 105 to 111 for warnings; see the help of those commands."
         })
 public final class Commands implements Runnable {
     /// The command failed; one line on standard error names the problem and the remedy.

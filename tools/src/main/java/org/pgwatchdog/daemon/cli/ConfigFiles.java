@@ -25,14 +25,16 @@ final class ConfigFiles {
             paramLabel = "FILE",
             description = {
                 "Configuration file; may be repeated, later files override earlier ones.",
-                "Default: the pgpool.conf of this host and /etc/pgwatchdog/pgwatchdog.conf."
+                "Default: this host's pgpool.conf and /etc/pgwatchdog/pgwatchdog.conf."
             })
     private List<Path> files = new ArrayList<>();
 
     @Option(
             names = "--node-id",
             paramLabel = "N",
-            description = "This node's id; default: the file pgpool_node_id beside the first FILE.")
+            description =
+                    "This node's ID; default: read from the file pgpool_node_id in the directory"
+                            + " of the first FILE.")
     private @Nullable Integer nodeId;
 
     /// The options as the command line sets them.

@@ -35,11 +35,14 @@ import picocli.CommandLine.Spec;
         name = "convert-config",
         mixinStandardHelpOptions = true,
         description = {
-            "Writes a pgpool.conf of Pgpool-II 3.2 to 4.1 in the form of 4.2 and later.",
-            "With --from 4.2 it writes out the defaults of 4.2 that changed in 4.3.",
-            "Comments, order and all else stay; each change is a line on standard error.",
-            "All nodes must be numbered alike: convert each node's file with that node's own --node-id.",
-            "Exit code 0: done, 1: not written, or not usable yet, 2: OLD cannot be converted."
+            "Converts a pgpool.conf of Pgpool-II 3.2 to 4.1 to the format of 4.2 and later.",
+            "With --from 4.2, it explicitly sets the defaults of 4.2 that changed in 4.3.",
+            "Comments, the order of lines and all other settings are preserved. Each change is"
+                    + " reported on standard error.",
+            "All nodes must use the same numbering, so convert each node's file with that node's"
+                    + " own --node-id.",
+            "Exit codes: 0 success, 1 the result was not written or is not usable yet, 2 OLD"
+                    + " cannot be converted."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -47,13 +50,15 @@ import picocli.CommandLine.Spec;
             "  pgwatchdog convert-config pgpool.conf -o pgpool-4.conf --node-id 1"
         })
 final class ConvertConfigCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "OLD", description = "The old configuration; it is not changed.")
+    @Parameters(
+            paramLabel = "OLD",
+            description = "The configuration file to convert. It is not modified.")
     private @Nullable Path old;
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FILE",
-            description = "Where to write; must not exist. Default: standard output.")
+            description = "The output file, which must not exist. Default: standard output.")
     private @Nullable Path output;
 
     @Option(
@@ -61,16 +66,17 @@ final class ConvertConfigCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "0",
             description =
-                    "The number of the node that OLD belongs to; the others get the remaining ones in"
-                            + " their order. Default: ${DEFAULT-VALUE}.")
+                    "The ID of the node that OLD belongs to. The other nodes get the remaining IDs"
+                            + " in the order in which they are listed. Default: ${DEFAULT-VALUE}.")
     private int nodeId;
 
     @Option(
             names = "--from",
             paramLabel = "RELEASE",
             description =
-                    "The release that OLD was written for, 3.2 to 4.2; default: told by its parameters."
-                            + " Defaults that have changed since are written out.")
+                    "The Pgpool-II release that OLD was written for, 3.2 to 4.2; default: detected"
+                            + " from its parameters. Defaults that have changed since that release"
+                            + " are set explicitly.")
     private String release = "";
 
     @Spec private @Nullable CommandSpec spec;

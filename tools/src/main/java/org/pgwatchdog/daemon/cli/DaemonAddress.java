@@ -20,10 +20,10 @@ import picocli.CommandLine.Option;
 @Command(
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:done",
-            "1:the daemon refused, or it failed; the message says why",
-            "2:bad usage or configuration",
-            "3:no daemon can be reached"
+            "0:success",
+            "1:the request was rejected or failed; the message gives the reason",
+            "2:invalid usage or configuration",
+            "3:the daemon is not reachable"
         })
 final class DaemonAddress {
     @Mixin private ConfigFiles config = new ConfigFiles();
@@ -31,7 +31,7 @@ final class DaemonAddress {
     @Option(
             names = "--socket",
             paramLabel = "PATH",
-            description = "The daemon's control socket, instead of -f.")
+            description = "The daemon's control socket; an alternative to -f.")
     private @Nullable Path socket;
 
     Path socket() throws BadConfiguration {

@@ -20,10 +20,11 @@ import picocli.CommandLine.Parameters;
         name = "database",
         mixinStandardHelpOptions = true,
         description = {
-            "Changes the primary PostgreSQL, or brings a standby back.",
-            "With manage_replication = on the running pgwatchdog does it, on whichever host. Otherwise this"
-                    + " command does it itself: run it as PostgreSQL's user. It reaches the databases of other"
-                    + " hosts by SQL then, as replication_user."
+            "Manages the PostgreSQL servers: changes the primary, or returns a standby to service.",
+            "With manage_replication = on, the running daemons perform the operation, and you can"
+                    + " run the command on any host. Otherwise the command performs the operation"
+                    + " itself and must be run as the operating system user of PostgreSQL. It then"
+                    + " connects to the servers on other hosts as replication_user."
         },
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
@@ -36,19 +37,20 @@ import picocli.CommandLine.Parameters;
         },
         footerHeading = "%nExamples:%n",
         footer = {
-            "  pgwatchdog database switchover    # before the primary's host is rebooted",
-            "  pgwatchdog database copy 2        # a new standby on an empty host"
+            "  pgwatchdog database switchover    # before you reboot the primary's host",
+            "  pgwatchdog database copy 2        # create a standby on an empty host"
         })
 final class DatabaseCommand extends CommandGroup {
     private static final String TO =
-            "The backend that is to be the primary; default: the one that has most.";
+            "The backend to promote; default: the standby with the most WAL.";
 
     /// `pgwatchdog database switchover`.
     @Command(
             name = "switchover",
             description = {
-                "Makes a standby the primary, and the primary its standby.",
-                "Nothing is lost. Sessions end, and new ones wait a second or two. The virtual IP stays where it is."
+                "Promotes a standby, and turns the current primary into a standby.",
+                "No data is lost. Open sessions are terminated, and new connections wait for a"
+                        + " second or two. The virtual IP does not move."
             },
             footer = {
                 "  pgwatchdog database switchover",
@@ -94,7 +96,7 @@ final class DatabaseCommand extends CommandGroup {
     @Command(
             name = "leave",
             description = {
-                "Takes the PostgreSQL of this host out of service before the host shuts down.",
+                "Takes this host's PostgreSQL server out of service before the host shuts down.",
                 "A primary is replaced by a switchover. A standby is detached. The server returns"
                         + " to service when pgwatchdog starts again, after pgwatchdog database follow, or after five"
                         + " minutes. pgwatchdog-shutdown.service runs this command during a shutdown."
@@ -111,14 +113,16 @@ final class DatabaseCommand extends CommandGroup {
     @Command(
             name = "promote",
             description = {
-                "Promotes a standby if there is no primary, and has the others follow it.",
-                "The new primary first gets all that any standby has. None is promoted that may lack a row which was"
-                        + " committed synchronously. If there is a primary already, nothing changes."
+                "Promotes a standby if there is no primary, and makes the other standbys follow"
+                        + " it.",
+                "The new primary first fetches any additional WAL that another standby has"
+                        + " received. A standby is not promoted if it might lack a synchronously"
+                        + " committed transaction. If there is already a primary, nothing changes."
             },
             footer = {
                 "  pgwatchdog database promote --force",
                 "",
-                "As the failover_command of a native watchdog:",
+                "As the failover_command of a Pgpool-II with the built-in watchdog:",
                 "  pgwatchdog database promote --detached %%d --old-primary %%P --to %%m"
             })
     static final class Promote extends DatabaseStep {
@@ -128,21 +132,23 @@ final class DatabaseCommand extends CommandGroup {
         @Option(
                 names = "--old-primary",
                 paramLabel = "BACKEND",
-                description = "The primary that is given up. Without it, all backends must answer.")
+                description = "The failed primary. Without this option, all backends must respond.")
         private int old = -1;
 
         @Option(
                 names = "--detached",
                 paramLabel = "BACKEND",
-                description = "Do nothing unless this is the old primary.")
+                description =
+                        "The backend that was detached. The command does nothing unless this"
+                                + " backend is the old primary.")
         private @Nullable Integer detached;
 
         @Option(
                 names = "--force",
                 description =
-                        "Accept the loss of rows that only backends have which do not answer."
-                                + " This also overrides replication_max_loss, and the known problems of a"
-                                + " backend that is named with --to.")
+                        "Accept the loss of transactions that exist only on unreachable backends."
+                                + " This also overrides replication_max_loss and the known"
+                                + " problems of the backend given with --to.")
         private boolean force;
 
         @Override
@@ -162,12 +168,13 @@ final class DatabaseCommand extends CommandGroup {
     @Command(
             name = "follow",
             description = {
-                "Makes a backend a standby of the primary, and waits until it streams.",
-                "Starts it, and rewinds it if it has writes that the primary never got. It is never copied anew."
+                "Makes a backend a standby of the primary, and waits until it is streaming.",
+                "The command starts the server, and rewinds it if it has writes that the primary"
+                        + " never received. It never takes a new base backup."
             },
             footer = "  pgwatchdog database follow 2")
     static final class Follow extends DatabaseStep {
-        @Parameters(paramLabel = "BACKEND", description = "Its number in pgpool.conf.")
+        @Parameters(paramLabel = "BACKEND", description = "The backend's number in pgpool.conf.")
         private int backend;
 
         @Override
@@ -180,13 +187,16 @@ final class DatabaseCommand extends CommandGroup {
     @Command(
             name = "copy",
             description = {
-                "Makes a new standby from a copy of the primary, and waits until it streams.",
-                "Files that are in its data directory are not deleted: when the copy is whole, the directory is renamed"
-                        + " to NAME.replaced-TIME. So the disk must have room for both."
+                "Rebuilds a standby from a base backup of the primary, and waits until it is"
+                        + " streaming.",
+                "The data directory of BACKEND is REPLACED; those of the other backends are not."
+                        + " The old files are not deleted: when the backup is complete, the old"
+                        + " directory is renamed to NAME.replaced-TIME. The disk must have room"
+                        + " for both directories."
             },
             footer = "  pgwatchdog database copy 2")
     static final class Copy extends DatabaseStep {
-        @Parameters(paramLabel = "BACKEND", description = "Its number in pgpool.conf.")
+        @Parameters(paramLabel = "BACKEND", description = "The backend's number in pgpool.conf.")
         private int backend;
 
         @Override

@@ -16,11 +16,13 @@ import picocli.CommandLine.Option;
         name = "demo",
         mixinStandardHelpOptions = true,
         description = {
-            "Shows a takeover and a failover on this machine: three real nodes, three real databases, kill -9.",
-            "Needs no root and changes nothing outside a temporary directory. Ctrl-C ends it and removes"
-                    + " everything.",
-            "With --aws the virtual IP is a route in front of a test double of AWS, which",
-            "only the source tree has."
+            "Demonstrates a takeover and a failover on this machine.",
+            "The demo starts three real nodes and three real PostgreSQL servers, and causes"
+                    + " failures with kill -9. It does not require root and changes nothing"
+                    + " outside a temporary directory. Ctrl-C stops the demo and removes its"
+                    + " files.",
+            "With --aws, the virtual IP is a route in a simulated AWS.",
+            "The simulation is available only in the source tree."
         },
         footerHeading = "%nExamples:%n",
         footer = {"  pgwatchdog demo", "  pgwatchdog demo --aws", "  pgwatchdog demo --stay"})
@@ -32,7 +34,7 @@ final class DemoCommand implements Callable<Integer> {
 
     @Option(
             names = "--aws",
-            description = "Move the virtual IP by AWS's API, with a stand-in for AWS.")
+            description = "Move the virtual IP through the API of a simulated AWS.")
     private boolean aws;
 
     @Override

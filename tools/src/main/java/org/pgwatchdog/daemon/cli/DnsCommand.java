@@ -15,7 +15,8 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = {
             "Sets, deletes or checks a DNS record in Route 53.",
-            "For scripts and repairs: the daemon does this by itself with vip_method = 'aws_route53'."
+            "Use it for scripts and repairs. With vip_method = 'aws_route53', the daemon does this"
+                    + " automatically."
         },
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {DnsCommand.Upsert.class, DnsCommand.Delete.class, DnsCommand.Check.class},
@@ -25,9 +26,9 @@ import picocli.CommandLine.Option;
             "      --record db.example.internal --address 10.0.1.11",
             "  pgwatchdog dns check",
             "",
-            "Exit codes: 0 done, 2 bad usage, 5 a call failed, 6 timeout, 7 no record, 8 another"
-                    + " address is registered,",
-            "9 not resolved, 10 resolved to another address; warnings of check: 100 more."
+            "Exit codes: 0 success, 2 invalid usage, 5 API call failed, 6 timeout,",
+            "7 no record, 8 the record has another address, 9 the name does not resolve,",
+            "10 the name resolves to another address. For a warning, check adds 100."
         })
 final class DnsCommand extends CommandGroup {
     /// `dns upsert`.
@@ -35,7 +36,7 @@ final class DnsCommand extends CommandGroup {
             name = "upsert",
             mixinStandardHelpOptions = true,
             description =
-                    "Gives the record this address, and creates the record if it does not exist.",
+                    "Sets the record to the address, and creates the record if it does not exist.",
             footerHeading = "%nExamples:%n",
             footer = {
                 "  pgwatchdog dns upsert --zone Z0123456789ABC \\",
@@ -53,8 +54,9 @@ final class DnsCommand extends CommandGroup {
                 paramLabel = "SECONDS",
                 defaultValue = "0",
                 description =
-                        "Wait until all name servers have it (INSYNC), at most so long on top of the"
-                                + " timeout; exit code 6 if they do not by then. Default: do not wait.")
+                        "Wait until the change has reached all name servers (INSYNC), for at most"
+                                + " this time in addition to --timeout. If the time expires, the"
+                                + " exit code is 6. Default: do not wait.")
         private int waitSeconds;
 
         @Override
@@ -73,8 +75,9 @@ final class DnsCommand extends CommandGroup {
             name = "delete",
             mixinStandardHelpOptions = true,
             description = {
-                "Deletes the record if it has this address.",
-                "A record with another address belongs to another node: it stays, and the exit code is 0."
+                "Deletes the record if it has the given address.",
+                "A record with another address belongs to another node. It is not deleted, and the"
+                        + " exit code is 0."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -96,9 +99,10 @@ final class DnsCommand extends CommandGroup {
             name = "check",
             mixinStandardHelpOptions = true,
             description = {
-                "Checks that the record exists and has this address, and that its name is resolved to it.",
-                "Exit code 7: no record, 8: it has another address, 9: the name is not resolved, 10: it is"
-                        + " resolved to another address."
+                "Checks that the record has the given address, and that its name resolves to that"
+                        + " address.",
+                "Exit codes: 7 no record, 8 the record has another address, 9 the name does not"
+                        + " resolve, 10 the name resolves to another address."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -115,7 +119,7 @@ final class DnsCommand extends CommandGroup {
         @Option(
                 names = "--resolver",
                 paramLabel = "IP[:PORT]",
-                description = "Ask this name server instead of this host's resolver.")
+                description = "Query this name server instead of this host's resolver.")
         private @Nullable String resolver;
 
         @Override

@@ -37,14 +37,17 @@ import picocli.CommandLine.Spec;
         name = "doctor",
         mixinStandardHelpOptions = true,
         description = {
-            "Checks whether this node could take over, and says how to repair what is wrong.",
-            "Takes less than 10 s. Checks files, programs, rights, ports, peers, the local pgpool, and with"
-                    + " an AWS method the metadata, credentials, rights, routes, addresses and names.",
-            "Changes nothing, unless --fix is given. A running daemon makes the checks itself, with its"
-                    + " own rights; else run this as root, who switches to the daemon's user for the checks. Run it on every node.",
-            "Each finding is ok, warn, FAIL or skipped, with the remedy below it. The column CODE is for"
-                    + " findings about AWS: the exit code that pgwatchdog route, eip, dns or az would have"
-                    + " (5 to 11 and 99; for a warning 100 more)."
+            "Checks whether this node could take over, and explains how to fix each problem.",
+            "Run it on every node. It takes less than 10 seconds and checks files, programs,"
+                    + " privileges, ports, the other nodes and the local Pgpool-II. With an AWS"
+                    + " method, it also checks the instance metadata, credentials, permissions,"
+                    + " routes, addresses and DNS names.",
+            "It changes nothing unless --fix is given. If the daemon is running, the daemon"
+                    + " performs the checks with its own privileges. Otherwise run the command as"
+                    + " root; it then switches to the daemon's user for the checks.",
+            "Each result is ok, warn, FAIL or skipped, and a remedy is printed below each problem."
+                    + " For AWS checks, the column CODE shows the exit code that pgwatchdog route,"
+                    + " eip, dns or az would return (5 to 11 or 99, plus 100 for a warning)."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -52,7 +55,8 @@ import picocli.CommandLine.Spec;
             "  pgwatchdog doctor -f pgpool.conf -f pgwatchdog.conf --fix",
             "  pgwatchdog doctor -f pgpool.conf --json | jq '.[] | select(.result == \"FAIL\")'",
             "",
-            "Exit codes: 0 nothing failed, 1 something did, 2 bad usage or configuration."
+            "Exit codes: 0 no check failed, 1 a check failed, 2 invalid usage or",
+            "configuration."
         })
 final class DoctorCommand implements Callable<Integer> {
     private static final String EXAMINER = "examiner";
@@ -62,11 +66,11 @@ final class DoctorCommand implements Callable<Integer> {
     @Option(
             names = "--fix",
             description =
-                    "Repair what can be repaired without harm: switch the source/destination check of"
-                            + " this node's network interface off.")
+                    "Apply the repairs that are safe: disable the source/destination check on this"
+                            + " node's network interface.")
     private boolean fix;
 
-    @Option(names = "--json", description = "Print the findings as one line of JSON.")
+    @Option(names = "--json", description = "Print the results as one line of JSON.")
     private boolean json;
 
     @Spec private @Nullable CommandSpec spec;

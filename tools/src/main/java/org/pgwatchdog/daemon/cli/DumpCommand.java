@@ -7,8 +7,9 @@ import picocli.CommandLine.Command;
 @Command(
         name = "dump",
         description = {
-            "Writes the local daemon's last events and decisions to a file, for a bug report.",
-            "Prints the name of the file, the flight recorder. pgwatchdog simulate --replay checks it."
+            "Writes the local daemon's recent events and decisions to a file, for a bug report.",
+            "The command prints the name of this flight recorder file. You can check the file with"
+                    + " pgwatchdog simulate --replay."
         },
         footer = {"  pgwatchdog dump"})
 final class DumpCommand extends DaemonCommand {

@@ -12,8 +12,9 @@ import picocli.CommandLine.Option;
         name = "eip",
         mixinStandardHelpOptions = true,
         description = {
-            "Associates an Elastic IP of AWS, ends its association, or checks it.",
-            "For scripts and repairs: the daemon does this by itself with vip_method = 'aws_eip'."
+            "Associates, disassociates or checks an AWS Elastic IP address.",
+            "Use it for scripts and repairs. With vip_method = 'aws_eip', the daemon does this"
+                    + " automatically."
         },
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
@@ -26,8 +27,9 @@ import picocli.CommandLine.Option;
             "  pgwatchdog eip associate --eni eni-0b12345678 --allocation eipalloc-0c12345678",
             "  pgwatchdog eip check",
             "",
-            "Exit codes: 0 done, 2 bad usage, 5 a call failed, 6 timeout, 7 associated with no"
-                    + " interface, 8 with another one; warnings of check: 100 more."
+            "Exit codes: 0 success, 2 invalid usage, 5 API call failed, 6 timeout,",
+            "7 not associated, 8 associated with another network interface.",
+            "For a warning, check adds 100."
         })
 final class EipCommand extends CommandGroup {
     /// The options for the Elastic IP and its target.
@@ -35,13 +37,15 @@ final class EipCommand extends CommandGroup {
         @Option(
                 names = "--allocation",
                 paramLabel = "ID",
-                description = "The Elastic IP's allocation, eipalloc-…")
+                description = "Allocation ID of the Elastic IP (eipalloc-...).")
         private @Nullable String allocation;
 
         @Option(
                 names = "--private-ip",
                 paramLabel = "IP",
-                description = "Which private address of the interface; default: the primary one.")
+                description =
+                        "The private address of the network interface to use; default: its primary"
+                                + " address.")
         private @Nullable String privateIp;
 
         @Mixin private InterfaceOption eni = new InterfaceOption();
@@ -67,8 +71,10 @@ final class EipCommand extends CommandGroup {
             name = "associate",
             mixinStandardHelpOptions = true,
             description = {
-                "Associates the Elastic IP with a network interface, also if another one has it.",
-                "If the association exists already, nothing is changed: AWS may charge each move."
+                "Associates the Elastic IP with a network interface, even if it is associated with"
+                        + " another one.",
+                "If the association already exists, nothing is changed, because AWS may charge for"
+                        + " each remapping."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -91,8 +97,9 @@ final class EipCommand extends CommandGroup {
             name = "disassociate",
             mixinStandardHelpOptions = true,
             description = {
-                "Ends the Elastic IP's association if it is with the network interface.",
-                "An association with another one is left alone, with exit code 0."
+                "Disassociates the Elastic IP if it is associated with the given network"
+                        + " interface.",
+                "An association with another interface is not changed, and the exit code is 0."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -116,7 +123,7 @@ final class EipCommand extends CommandGroup {
             mixinStandardHelpOptions = true,
             description = {
                 "Checks that the Elastic IP is associated with the network interface.",
-                "Exit code 7: it is associated with no interface, 8: with another one."
+                "Exit codes: 7 not associated, 8 associated with another network interface."
             },
             footerHeading = "%nExamples:%n",
             footer = {

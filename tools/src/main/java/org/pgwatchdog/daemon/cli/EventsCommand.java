@@ -21,15 +21,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "events",
         description = {
-            "Shows what happened on the local node, earlier runs included.",
-            "One line for each event, the oldest first: time, level, event code and text."
+            "Shows the local node's events, including those from earlier runs of the daemon.",
+            "Each line shows the time, level, code and text of one event. The oldest event comes"
+                    + " first."
         },
         footer = {"  pgwatchdog events", "  pgwatchdog events --follow --json"})
 final class EventsCommand extends DaemonCommand {
     /// The time limit for the next event with `--follow`; practically none.
     private static final Duration FOR_EVER = Duration.ofDays(365);
 
-    @Option(names = "--json", description = "Print one JSON object a line.")
+    @Option(names = "--json", description = "Print one JSON object per line.")
     private boolean json;
 
     @Option(names = "--follow", description = "Keep printing new events, until interrupted.")

@@ -32,7 +32,7 @@ final class ExplainCommand extends DaemonCommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "last|N",
-            description = "Which takeover: the last, or its number in the list.")
+            description = "The takeover to explain: last, or a number from --list.")
     private String which = LAST;
 
     @Option(names = "--list", description = "List the takeovers that can be explained.")
@@ -45,7 +45,7 @@ final class ExplainCommand extends DaemonCommand {
             names = "--html",
             paramLabel = "FILE",
             description =
-                    "Write the explanation as an HTML page with a picture, for the report of an incident.")
+                    "Write the explanation as an HTML page with a diagram, for an incident report.")
     private @Nullable Path html;
 
     @Override

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
         name = "generate",
         hidden = true,
         mixinStandardHelpOptions = true,
-        description = "Prints the manual page, or the completion for bash and zsh.",
+        description = "Prints the manual page, or the completion script for bash and zsh.",
         footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog generate man > pgwatchdog.1",

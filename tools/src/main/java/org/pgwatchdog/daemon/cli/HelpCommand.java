@@ -24,7 +24,7 @@ final class HelpCommand implements Runnable {
             arity = "0..*",
             paramLabel = "COMMAND",
             completionCandidates = Names.class,
-            description = "The command; without one, the list of all.")
+            description = "The command to describe. If it is omitted, all commands are listed.")
     private List<String> command = List.of();
 
     /// The names of the listed commands.

@@ -32,10 +32,12 @@ import picocli.CommandLine.Spec;
         name = "iam-policy",
         mixinStandardHelpOptions = true,
         description = {
-            "Prints the least IAM policy that a configuration needs, as JSON.",
-            "For the AWS methods in vip_method and for witness_store: attach it to the role of the instances. A separate statement"
-                    + " allows what pgwatchdog doctor reads in addition. Where the account or the region"
-                    + " cannot be found out, the policy has '*', and a message says so."
+            "Prints the least-privilege IAM policy for a configuration, as JSON.",
+            "The policy covers the AWS methods in vip_method and the witness_store. Attach it to"
+                    + " the IAM role of the instances. A separate statement allows the additional"
+                    + " read calls of pgwatchdog doctor. If the account or the region cannot be"
+                    + " determined, the policy contains '*' in its place, and a message reports"
+                    + " this."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -45,7 +47,8 @@ import picocli.CommandLine.Spec;
             "  pgwatchdog iam-policy -f pgpool.conf --without-doctor",
             "  pgwatchdog iam-policy -f pgpool.conf --of-role",
             "",
-            "Exit codes: 0 printed, 2 bad usage or configuration, or no AWS method is configured."
+            "Exit codes: 0 success, 2 invalid usage or configuration, or no AWS method is",
+            "configured."
         })
 final class IamPolicyCommand implements Callable<Integer> {
     /// Time limit for the instance metadata, which answer at once or not at all.
@@ -58,29 +61,36 @@ final class IamPolicyCommand implements Callable<Integer> {
     @Option(
             names = "--region",
             paramLabel = "REGION",
-            description = "Region in the policy; default: the configured one, or this instance's.")
+            description =
+                    "Region to use in the policy; default: the configured region, or else this"
+                            + " instance's region.")
     private @Nullable String region;
 
     @Option(
             names = "--account",
             paramLabel = "ID",
-            description = "Account in the policy; default: this instance's.")
+            description = "Account to use in the policy; default: this instance's account.")
     private @Nullable String account;
 
     @Option(
             names = "--of-role",
-            description = "The policy of the role aws_role_arn, instead of the nodes' own.")
+            description =
+                    "Print the policy for the role aws_role_arn instead of the policy"
+                            + " for the nodes.")
     private boolean ofRole;
 
     @Option(
             names = "--of-route53-role",
-            description = "The policy of the role aws_route53_role_arn, instead of the nodes' own.")
+            description =
+                    "Print the policy for the role aws_route53_role_arn instead of the policy for"
+                            + " the nodes.")
     private boolean ofRoute53Role;
 
     @Option(
             names = "--without-doctor",
             description =
-                    "Only what the daemon needs, without the statement for pgwatchdog doctor.")
+                    "Include only the permissions that the daemon needs, and omit the statement"
+                            + " for pgwatchdog doctor.")
     private boolean withoutDoctor;
 
     @Option(

@@ -8,7 +8,9 @@ final class InterfaceOption {
     @Option(
             names = "--eni",
             paramLabel = "ENI",
-            description = "Network interface; default: the configured one, else this instance's.")
+            description =
+                    "Network interface; default: the configured interface, or else this instance's"
+                            + " interface.")
     private @Nullable String eni;
 
     /// The option's value; empty if the interface must be determined.

@@ -29,7 +29,7 @@ final class MaintenanceCommand extends CommandGroup {
         @Option(
                 names = "--force",
                 description =
-                        "Leave out nodes that cannot be reached. Keep them stopped until the mode ends.")
+                        "Skip nodes that cannot be reached. Keep them stopped until the mode ends.")
         private boolean force;
 
         @Override
@@ -48,8 +48,9 @@ final class MaintenanceCommand extends CommandGroup {
         @Option(
                 names = "--force",
                 description =
-                        "End the mode even without a primary, and leave out nodes that cannot be reached. PostgreSQL"
-                                + " must be stopped on their hosts, because it is not fenced there.")
+                        "End the mode even if there is no primary, and skip nodes that cannot be"
+                                + " reached. PostgreSQL must be stopped on their hosts, because it"
+                                + " is not fenced there.")
         private boolean force;
 
         @Override

@@ -33,8 +33,10 @@ final class ManPage {
         page.section("DESCRIPTION");
         page.text(String.join(" ", spec.usageMessage().description()));
         page.text(
-                "Without \\-f the commands read the pgpool.conf of this host, and over it"
-                        + " /etc/pgwatchdog/pgwatchdog.conf. Only route, eip, dns and az read no file then.");
+                "Without \\-f, the commands read this host's pgpool.conf and then"
+                        + " /etc/pgwatchdog/pgwatchdog.conf, which overrides it. The commands"
+                        + " route, eip, dns and az read these files only for a read-only action,"
+                        + " and only if a required option is missing.");
         page.section("COMMANDS");
         for (CommandLine command : visible(program)) {
             page.command(command);
@@ -46,15 +48,15 @@ final class ManPage {
     private void end() {
         section("EXIT STATUS");
         text(
-                "0 done, 1 failed, 2 bad usage or configuration, 3 daemon not reachable. The single steps on"
-                        + " AWS have more, which their descriptions name.");
+                "0 done, 1 failed, 2 invalid usage or configuration, 3 daemon not reachable. The"
+                        + " AWS commands have additional exit codes; see their descriptions.");
         section("FILES");
         item("/etc/pgwatchdog/pgwatchdog.conf");
-        text("What only pgwatchdog reads, over pgpool.conf and in its syntax.");
+        text("The settings of pgwatchdog. They override pgpool.conf and use the same syntax.");
         item("/etc/pgpool2/pgpool.conf, /etc/pgpool\\-II/pgpool.conf");
-        text("The configuration of the pgpool of this host.");
+        text("The configuration of Pgpool\\-II on this host.");
         item("/etc/pgwatchdog/environment");
-        text("Where pgpool.conf is, if not there: PGPOOL_CONF=FILE.");
+        text("Sets the path of pgpool.conf if it is in another location: PGPOOL_CONF=FILE.");
         item("/usr/share/doc/pgwatchdog");
         text("The manual: docs/*.md, and conf/pgpool.conf.sample with every parameter.");
         section("SEE ALSO");

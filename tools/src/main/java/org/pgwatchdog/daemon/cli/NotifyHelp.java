@@ -10,8 +10,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "notify",
         description =
-                "Tells the local daemon of a failover or failback of the local pgpool, whose failover_command"
-                        + " calls it; see pgwatchdog notify --help.",
+                "Reports a failover or failback of the local Pgpool-II to the local daemon."
+                        + " Pgpool-II calls it from failover_command; see pgwatchdog notify"
+                        + " --help.",
         footer = {"  pgwatchdog notify failover --node 1 -f /etc/pgpool2/pgpool.conf"})
 @SuppressWarnings("UnusedVariable") // The library reads the fields.
 final class NotifyHelp implements Runnable {
@@ -20,7 +21,10 @@ final class NotifyHelp implements Runnable {
     @Parameters(paramLabel = "EVENT", description = "failover, failback or follow_primary.")
     private String event = "";
 
-    @Option(names = "--node", paramLabel = "%d", description = "The backend that it is about.")
+    @Option(
+            names = "--node",
+            paramLabel = "%d",
+            description = "The backend that the event concerns.")
     private String node = "";
 
     @Option(
@@ -38,15 +42,17 @@ final class NotifyHelp implements Runnable {
                 "--old-primary-port"
             },
             paramLabel = "VALUE",
-            description = "What pgpool tells of it; pgwatchdog notify --help has its placeholders.")
+            description =
+                    "Details that Pgpool-II provides about the event. pgwatchdog notify --help"
+                            + " lists the placeholders.")
     private String value = "";
 
     @Option(
             names = "--by-operator",
-            description = "A person ordered it: it is not taken for a failure.")
+            description = "The event was requested by an operator and is not treated as a failure.")
     private boolean isByOperator;
 
-    @Option(names = "--no-wait", description = "Do not wait for the daemon's answer.")
+    @Option(names = "--no-wait", description = "Do not wait for the daemon's response.")
     private boolean isLeft;
 
     @Override

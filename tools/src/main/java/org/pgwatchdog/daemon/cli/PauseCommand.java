@@ -14,8 +14,8 @@ import picocli.CommandLine.Command;
             "  pgwatchdog pause",
             "  pgwatchdog resume",
             "",
-            "Run it on any node. Built-in watchdogs do not take part. A leader that hears",
-            "from no other node for five minutes ends the pause by itself."
+            "Run it on any node. Built-in watchdogs are not paused. If the leader has no",
+            "contact with any other node for five minutes, it ends the pause automatically."
         })
 final class PauseCommand extends DaemonCommand {
 

@@ -13,24 +13,29 @@ final class RecordOptions {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final int TTL_SECONDS_MAX = 604_800;
 
-    @Option(names = "--zone", paramLabel = "ID", description = "The id of the hosted zone, Z…")
+    @Option(names = "--zone", paramLabel = "ID", description = "ID of the hosted zone (Z...).")
     private @Nullable String zone;
 
-    @Option(names = "--record", paramLabel = "NAME", description = "The record's full name.")
+    @Option(
+            names = "--record",
+            paramLabel = "NAME",
+            description = "The record's fully qualified name.")
     private @Nullable String record;
 
     @Option(
             names = "--address",
             paramLabel = "IP",
             description =
-                    "The record's address; default: the configured one, else this instance's own.")
+                    "The record's address; default: the configured address, or else this"
+                            + " instance's address.")
     private @Nullable String address;
 
     @Option(
             names = "--ttl",
             paramLabel = "SECONDS",
             description =
-                    "How long resolvers may cache the record; default: the configured time, else 10.")
+                    "How long resolvers may cache the record; default: the configured TTL, or else"
+                            + " 10.")
     private @Nullable Integer ttl;
 
     Route53Settings settings(AwsOptions options) throws BadConfiguration {

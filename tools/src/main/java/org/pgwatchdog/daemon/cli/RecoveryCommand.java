@@ -14,22 +14,24 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "recovery",
         description = {
-            "Makes the other nodes' pgpools hold back their clients during the second stage of online"
-                    + " recovery.",
-            "Needed where pgpool replicates by itself (native_replication, snapshot_isolation,"
-                    + " replication_mode), on the node whose pgpool runs pcp_recovery_node. begin returns"
-                    + " when all other nodes' clients have left; it fails if one refuses, and tells the"
-                    + " others to go on. A recovery that nobody ends, ends after 30 minutes."
+            "Blocks client connections on the other Pgpool-II nodes during the second stage of"
+                    + " online recovery.",
+            "This is needed if Pgpool-II itself replicates the data (native_replication,"
+                    + " snapshot_isolation, replication_mode). Run it on the node whose Pgpool-II"
+                    + " executes pcp_recovery_node. The action begin returns when all clients of"
+                    + " the other nodes have disconnected. If a node refuses, begin fails and the"
+                    + " other nodes accept clients again. A recovery that is not ended explicitly"
+                    + " ends after 30 minutes."
         },
         footer = {
             "  pgwatchdog recovery begin          # in recovery_2nd_stage_command",
             "  pgwatchdog recovery end            # after pcp_recovery_node",
-            "  pgwatchdog recovery end --force    # if clients are still held back",
+            "  pgwatchdog recovery end --force    # if clients are still blocked",
             "",
-            "Native nodes hold back their clients and answer when the last has left, within",
-            "their recovery_timeout. So does a pgwatchdog with",
-            "bridge_recovery_begin_command; without it, and with a pgpool that replicates,",
-            "it refuses."
+            "A node with the built-in watchdog blocks new clients and responds when its last",
+            "client has disconnected, within its recovery_timeout. A pgwatchdog node does",
+            "the same if bridge_recovery_begin_command is set. If that parameter is not set",
+            "and its Pgpool-II replicates the data, the node refuses the request."
         })
 final class RecoveryCommand extends DaemonCommand {
     enum Action {
@@ -39,12 +41,13 @@ final class RecoveryCommand extends DaemonCommand {
 
     @Parameters(
             paramLabel = "begin|end",
-            description = "begin holds the clients back, end lets them continue.")
+            description = "begin blocks the clients, and end lets them continue.")
     private @Nullable Action action;
 
     @Option(
             names = "--force",
-            description = "With end: tell all nodes even if nothing was started here.")
+            description =
+                    "With end: notify all nodes even if no recovery was started on this node.")
     private boolean force;
 
     @Override

@@ -7,9 +7,9 @@ import picocli.CommandLine.Command;
 @Command(
         name = "reload",
         description = {
-            "Makes the local daemon read its configuration again.",
-            "Prints which parameters are applied, and which need a restart. If the configuration has an"
-                    + " error, nothing is changed, and the exit code is 1."
+            "Reloads the configuration of the local daemon.",
+            "The command prints which parameters were applied and which require a restart. If the"
+                    + " configuration has an error, nothing is changed, and the exit code is 1."
         },
         footer = {"  pgwatchdog reload"})
 final class ReloadCommand extends DaemonCommand {

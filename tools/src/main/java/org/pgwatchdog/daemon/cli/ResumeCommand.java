@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "resume",
         description = {
-            "Ends a pause: elections and moves of the virtual IP happen again.",
+            "Ends a pause, so that elections and moves of the virtual IP are possible again.",
             "Run it on any node after pgwatchdog pause."
         },
         footer = {"  pgwatchdog resume"})

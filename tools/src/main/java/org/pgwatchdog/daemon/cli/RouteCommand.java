@@ -12,7 +12,8 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = {
             "Sets, shows, checks or deletes the route to the virtual IP in AWS route tables.",
-            "For scripts and repairs: the daemon does this by itself with vip_method = 'aws_route_table'."
+            "Use it for scripts and repairs. With vip_method = 'aws_route_table', the daemon does"
+                    + " this automatically."
         },
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
@@ -27,9 +28,10 @@ import picocli.CommandLine.Option;
             "      --eni eni-0b12345678",
             "  pgwatchdog route show",
             "",
-            "Exit codes: 0 done, 2 bad usage, 5 a call failed, 6 timeout, 7 no table or route, or the"
-                    + " virtual IP lies in the VPC,",
-            "8 the route leads elsewhere, 11 source/destination check; warnings of check: 100 more."
+            "Exit codes: 0 success, 2 invalid usage, 5 API call failed, 6 timeout,",
+            "7 no route table or route, or the virtual IP is within the VPC's address range,",
+            "8 the route has another target, 11 the source/destination check is enabled.",
+            "For a warning, check adds 100."
         })
 final class RouteCommand extends CommandGroup {
     /// `route replace`.
@@ -37,8 +39,10 @@ final class RouteCommand extends CommandGroup {
             name = "replace",
             mixinStandardHelpOptions = true,
             description = {
-                "Points the route at a network interface, in every table at once; reads it back.",
-                "Prints a line for each table. If one table fails, the others are changed all the same."
+                "Points the route to a network interface in all route tables, and verifies the"
+                        + " result.",
+                "The tables are updated concurrently, and one line is printed for each. If the"
+                        + " update of one table fails, the other tables are still updated."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -53,7 +57,9 @@ final class RouteCommand extends CommandGroup {
 
         @Mixin private InterfaceOption eni = new InterfaceOption();
 
-        @Option(names = "--create", description = "Create the route in tables that lack it.")
+        @Option(
+                names = "--create",
+                description = "Create the route in tables where it does not exist.")
         private boolean create;
 
         @Override
@@ -68,7 +74,7 @@ final class RouteCommand extends CommandGroup {
     @Command(
             name = "show",
             mixinStandardHelpOptions = true,
-            description = "Shows where each table leads packets to the virtual IP.",
+            description = "Shows the target of the route to the virtual IP in each route table.",
             footerHeading = "%nExamples:%n",
             footer = {
                 "  pgwatchdog route show --vpc vpc-0a12345678 --vip 20.0.0.50",
@@ -95,8 +101,10 @@ final class RouteCommand extends CommandGroup {
             name = "check",
             mixinStandardHelpOptions = true,
             description = {
-                "Checks that every table leads to the network interface, and that this takes packets.",
-                "Exit code 8: a route leads elsewhere, is a black hole or is gone."
+                "Checks that every route table points to the network interface, and that the"
+                        + " interface accepts the traffic.",
+                "The exit code is 8 if a route has another target, is a blackhole route or is"
+                        + " missing."
             },
             footerHeading = "%nExamples:%n",
             footer = {
@@ -122,8 +130,9 @@ final class RouteCommand extends CommandGroup {
             name = "delete",
             mixinStandardHelpOptions = true,
             description = {
-                "Deletes the route from the tables in which it leads to the network interface.",
-                "A route that leads elsewhere belongs to another node: it stays, and the exit code is 0."
+                "Deletes the route from the tables in which it points to the network interface.",
+                "A route with another target belongs to another node. It is not deleted, and the"
+                        + " exit code is 0."
             },
             footerHeading = "%nExamples:%n",
             footer = {

@@ -19,7 +19,7 @@ final class RunHelp implements Runnable {
     @Option(
             names = "--dump-dir",
             paramLabel = "DIR",
-            description = "Where the flight recorder is written; default: control_socket_dir.")
+            description = "Directory for flight recorder files; default: control_socket_dir.")
     private Path dumpDirectory = Path.of("");
 
     @Override

@@ -25,12 +25,17 @@ import picocli.CommandLine.Spec;
         name = "setup",
         mixinStandardHelpOptions = true,
         description = {
-            "Writes the configuration that pgwatchdog needs beside the pgpool of this host.",
-            "Run it first on each host; with --dry-run it only shows what it would do. It reads pgpool.conf,"
-                    + " writes what is missing into /etc/pgwatchdog, shows each line with its reason, and"
-                    + " prints the command to run next.",
-            "May be run again at any time: lines that are there stay as they are.",
-            "Exit code 0: the service can start, 1: not written, 2: something is missing or wrong."
+            "Configures pgwatchdog for the Pgpool-II on this host.",
+            "Run it first on each host. It reads pgpool.conf, writes the missing settings to"
+                    + " /etc/pgwatchdog, shows each line with its reason, and prints the command"
+                    + " to run next. Use --dry-run to preview the changes.",
+            "You can run it again at any time; existing lines are preserved.",
+            "WARNING: With --primary, the PostgreSQL data directory on every host except the"
+                    + " --primary host is REPLACED by a base backup of the primary when pgwatchdog"
+                    + " starts. The old directory is kept as NAME.replaced-TIME. As a safeguard,"
+                    + " setup refuses to continue if such a server contains databases or tables.",
+            "Exit codes: 0 the service can start, 1 the files were not written, 2 something is"
+                    + " missing or invalid."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -44,45 +49,53 @@ final class SetupCommand implements Callable<Integer> {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "The pgpool.conf; default: that of the pgpool that runs here.")
+            description = "Path of pgpool.conf; default: the file that the local Pgpool-II uses.")
     private @Nullable Path file;
 
     @Option(
             names = "--edit-pgpool",
             description =
-                    "Change pgpool's own files, too: its watchdog goes off, and its failover asks the"
-                            + " cluster. The files as they were are kept beside them.")
+                    "Also edit Pgpool-II's configuration: turn off its built-in watchdog, and let"
+                            + " the cluster decide on failovers. Backups of the original files are"
+                            + " kept in the same directory.")
     private boolean editsPool;
 
     @Option(
             names = "--manage-replication",
             description =
-                    "Let pgwatchdog promote, repoint and rewind PostgreSQL, instead of scripts. Lists what PostgreSQL lacks for it.")
+                    "Let pgwatchdog promote, repoint and rewind PostgreSQL servers instead of"
+                            + " using scripts. Lists the changes that PostgreSQL needs for this.")
     private boolean managesReplication;
 
     @Option(
             names = "--edit-postgresql",
             description =
-                    "The same, and give the PostgreSQL of this host what it lacks: settings, lines of pg_hba.conf, a user.")
+                    "Like --manage-replication, but also apply the changes to this host's"
+                            + " PostgreSQL: settings, pg_hba.conf entries and a role.")
     private boolean editsPostgres;
 
     @Option(
             names = "--primary",
             paramLabel = "HOST",
             description =
-                    "For a new cluster, with --edit-postgresql, the same on each host: the node whose PostgreSQL the others copy.")
+                    "For a new cluster, with --edit-postgresql: the host whose PostgreSQL server"
+                            + " becomes the primary. Use the same value on each host. The data"
+                            + " directories on all other hosts are REPLACED by base backups of the"
+                            + " primary.")
     private @Nullable String primary;
 
     @Option(
             names = "--asynchronous",
             description =
-                    "With --primary: commits do not wait for a standby, and a failover can lose the last ones.")
+                    "With --primary: use asynchronous replication. Commits do not wait for a"
+                            + " standby, so a failover can lose the most recent transactions.")
     private boolean asynchronous;
 
     @Option(
             names = "--load-balance",
             description =
-                    "With --primary: read queries also go to the standbys, where they can miss rows that were just committed.")
+                    "With --primary: also send read queries to the standbys, where they can miss"
+                            + " rows that were just committed.")
     private boolean balancesLoad;
 
     @Option(
@@ -90,13 +103,14 @@ final class SetupCommand implements Callable<Integer> {
             paramLabel = "HOST",
             split = ",",
             description =
-                    "All nodes of the cluster, the same on each; for a pgpool that had no watchdog.")
+                    "All nodes of the cluster, for a Pgpool-II that has no watchdog configuration."
+                            + " Use the same list on each host.")
     private List<String> nodes = new ArrayList<>();
 
     @Option(
             names = "--vip",
             paramLabel = "ADDRESS",
-            description = "The virtual IP; default: delegate_ip of pgpool.conf.")
+            description = "The virtual IP; default: delegate_ip in pgpool.conf.")
     private @Nullable String vip;
 
     @Option(
@@ -105,7 +119,8 @@ final class SetupCommand implements Callable<Integer> {
             arity = "0..1",
             fallbackValue = KeyPrompt.ASK,
             description = {
-                "The key of the cluster, the same on each node; default: wd_authkey of pgpool.conf.",
+                "The cluster's key, which must be the same on each node; default: wd_authkey in"
+                        + " pgpool.conf.",
                 "Without KEY, it is read from the terminal or from standard input. On a terminal, an empty"
                         + " answer has the effect of --generate-authkey."
             })
@@ -130,25 +145,29 @@ final class SetupCommand implements Callable<Integer> {
             names = "--node-id",
             paramLabel = "N",
             description =
-                    "This node's id; default: found out by pgpool_node_id, name and addresses.")
+                    "This node's ID; default: detected from pgpool_node_id, the host name and the"
+                            + " host's addresses.")
     private @Nullable Integer nodeId;
 
     @Option(
             names = "--witness",
             paramLabel = "STORE",
             description =
-                    "For two nodes: where a third vote is kept, the same on both. s3://BUCKET/FOLDER, or a"
+                    "For a cluster of two nodes: the witness store that provides the third vote."
+                            + " Use the same value on both hosts: s3://BUCKET/FOLDER, or a"
                             + " directory that both hosts mount.")
     private @Nullable String witnessStore;
 
-    @Option(names = "--dry-run", description = "Show everything, write nothing.")
+    @Option(names = "--dry-run", description = "Show the changes without making them.")
     private boolean isDryRun;
 
     @Option(
             names = "--root",
             paramLabel = "DIRECTORY",
             defaultValue = "/",
-            description = "The host's files are below this directory, as in an image; default: /.")
+            description =
+                    "Treat this directory as the root of the host's file system, for example to"
+                            + " prepare an image; default: /.")
     private Path root = Path.of("/");
 
     @Spec private @Nullable CommandSpec spec;

@@ -25,10 +25,11 @@ import picocli.CommandLine.Spec;
         name = "simulate",
         mixinStandardHelpOptions = true,
         description = {
-            "Simulates a cluster with faults, and checks that it keeps the safety rules.",
-            "For developers; it touches no real cluster. The same seed and options give the same run.",
-            "With --replay it repeats what a file of pgwatchdog dump has recorded, and compares the"
-                    + " decisions."
+            "Simulates a cluster with faults, and checks that no safety rule is violated.",
+            "This command is for developers and does not access a real cluster. The same seed and"
+                    + " options produce the same run.",
+            "With --replay, it replays a file written by pgwatchdog dump and compares the"
+                    + " decisions with the recorded ones."
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -36,42 +37,51 @@ import picocli.CommandLine.Spec;
             "  pgwatchdog simulate --nodes 5 --seed 42 --hours 2 --profile minority-cut",
             "  pgwatchdog simulate --replay pgwatchdog-flight-9000-2026-11-21.jsonl",
             "",
-            "Exit codes: 0 all rules held, or the same decisions; 1 not, or failed; 2 bad usage."
+            "Exit codes: 0 no rule was violated, or the replayed decisions match;",
+            "1 a violation, a mismatch or a failure; 2 invalid usage."
         })
 final class SimulateCommand implements Callable<Integer> {
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "Number of nodes, 1 to 128; default: drawn from the seed.")
+            description = "Number of nodes, 1 to 128; default: derived from the seed.")
     private @Nullable Integer nodes;
 
-    @Option(names = "--seed", paramLabel = "S", description = "Any number; default: a random one.")
+    @Option(
+            names = "--seed",
+            paramLabel = "S",
+            description = "Seed for the random number generator; default: a random seed.")
     private @Nullable Long seed;
 
     @Option(
             names = "--hours",
             paramLabel = "H",
             description =
-                    "Simulated hours with faults, fractions allowed; default: drawn from the seed.")
+                    "Simulated hours with faults; fractions are allowed. Default: derived from the"
+                            + " seed.")
     private @Nullable BigDecimal hours;
 
     @Option(
             names = "--profile",
             paramLabel = "P",
             description =
-                    "The kind of faults; an unknown name, such as help, lists all. Default: drawn from the seed.")
+                    "The fault profile. An unknown name, such as help, lists all profiles."
+                            + " Default: derived from the seed.")
     private @Nullable String profile;
 
     @Option(
             names = "--every-step",
             description =
-                    "Print every event and effect of each node, not only changes of state: long.")
+                    "Print every event and effect of each node, not only state changes. The output"
+                            + " is long.")
     private boolean everyStep;
 
     @Option(
             names = "--replay",
             paramLabel = "FILE",
-            description = "A file of pgwatchdog dump, or of a daemon that failed; no other option.")
+            description =
+                    "Replay a file written by pgwatchdog dump or by a daemon that failed. Cannot"
+                            + " be combined with other options.")
     private @Nullable Path replay;
 
     @Spec private @Nullable CommandSpec spec;

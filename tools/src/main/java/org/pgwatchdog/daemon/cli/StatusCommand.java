@@ -18,10 +18,11 @@ import picocli.CommandLine.Option;
         name = "status",
         description = {
             "Shows the cluster as the local node sees it.",
-            "Prints this node's state, the leader, the quorum and the virtual IP, and a line for each node"
-                    + " and each backend, then the latest warnings. With manage_replication it also says"
-                    + " whether a failover would succeed now. Exit code 0 says that the daemon"
-                    + " answers, not that the cluster is well."
+            "The output includes this node's state, the leader, the quorum, the virtual IP, one"
+                    + " line for each node and each backend, and the latest warnings. With"
+                    + " manage_replication, it also shows whether a failover would succeed now."
+                    + " Exit code 0 means that the daemon responded, not that the cluster is"
+                    + " healthy."
         },
         footer = {
             "  pgwatchdog status",
@@ -36,7 +37,7 @@ final class StatusCommand extends DaemonCommand {
     @Option(names = "--json", description = "Print the status as one line of JSON.")
     private boolean json;
 
-    @Option(names = "--watch", description = "Print again every second, until interrupted.")
+    @Option(names = "--watch", description = "Print the status every second, until interrupted.")
     private boolean watch;
 
     @Override

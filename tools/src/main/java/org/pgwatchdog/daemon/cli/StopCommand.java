@@ -7,8 +7,10 @@ import picocli.CommandLine.Command;
 @Command(
         name = "stop",
         description = {
-            "Stops the local daemon: it hands leadership over and releases the virtual IP first.",
-            "Returns at once; the daemon has ended when pgwatchdog status exits with 3."
+            "Stops the local daemon, which first hands over leadership and releases the virtual"
+                    + " IP.",
+            "The command returns immediately. The daemon has stopped when pgwatchdog status exits"
+                    + " with code 3."
         },
         footer = {"  pgwatchdog stop"})
 final class StopCommand extends DaemonCommand {

@@ -19,9 +19,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "switchover",
         description = {
-            "Hands leadership and the virtual IP over to another node.",
-            "Run it on the leader, for example before maintenance of its host; pgwatchdog status names the"
-                    + " leader. It waits until the new leader has the virtual IP, and prints who leads."
+            "Transfers leadership and the virtual IP to another node.",
+            "Run it on the leader, for example before maintenance of its host. pgwatchdog status"
+                    + " shows which node is the leader. The command waits until the new leader"
+                    + " holds the virtual IP, and then prints the new leader."
         },
         footer = {"  pgwatchdog switchover", "  pgwatchdog switchover --to 2"})
 final class SwitchoverCommand extends DaemonCommand {
@@ -31,7 +32,9 @@ final class SwitchoverCommand extends DaemonCommand {
     @Option(
             names = "--to",
             paramLabel = "N",
-            description = "The id of the node that shall lead; default: the best standby.")
+            description =
+                    "The ID of the node that should become the leader; default: the most suitable"
+                            + " standby node.")
     private @Nullable Integer to;
 
     @Option(
@@ -39,7 +42,8 @@ final class SwitchoverCommand extends DaemonCommand {
             paramLabel = "SECONDS",
             defaultValue = "60",
             description =
-                    "How long to wait for the new leader; then the exit code is 1. Default: ${DEFAULT-VALUE}.")
+                    "How long to wait for the new leader. If the time expires, the exit code is 1."
+                            + " Default: ${DEFAULT-VALUE}.")
     private int timeoutSeconds;
 
     @Override

@@ -21,7 +21,9 @@ final class TableOptions {
     @Option(
             names = "--vip",
             paramLabel = "IP",
-            description = "The virtual IP; its route is IP/32. Default: delegate_ip of -f FILE.")
+            description =
+                    "The virtual IP; the route's destination is IP/32. Default: delegate_ip from"
+                            + " -f FILE.")
     private @Nullable String vip;
 
     /// The alternative ways to name route tables.
@@ -30,7 +32,7 @@ final class TableOptions {
                 names = "--tables",
                 paramLabel = "RTB",
                 split = ",",
-                description = "These route tables, separated by commas.")
+                description = "IDs of the route tables, separated by commas.")
         private @Nullable List<String> tables;
 
         @Option(

@@ -28,18 +28,21 @@ import picocli.CommandLine.Spec;
         name = "vip",
         mixinStandardHelpOptions = true,
         description = {
-            "Raises, drops or shows the configured virtual IP on this host, without the daemon.",
-            "For tests and repairs while the daemon is stopped; to move the virtual IP of a running cluster,"
-                    + " use pgwatchdog switchover. The escalation commands are not run. What a running daemon"
-                    + " would undo is refused. With an AWS method, status also asks AWS."
+            "Assigns, releases or shows the configured virtual IP on this host, without the"
+                    + " daemon.",
+            "Use it for tests and repairs while the daemon is stopped. To move the virtual IP in a"
+                    + " running cluster, use pgwatchdog switchover. The escalation commands are"
+                    + " not run. The command refuses a change that a running daemon would undo."
+                    + " With an AWS method, status also queries AWS."
         },
         footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog vip status",
             "  pgwatchdog vip down",
             "",
-            "Exit codes: 0 done (status: wherever the virtual IP is), 1 failed or refused, 2 bad usage or",
-            "configuration. With an AWS method, status also has those of pgwatchdog route, eip and dns."
+            "Exit codes: 0 success (for status, wherever the virtual IP is), 1 failed or",
+            "refused, 2 invalid usage or configuration. With an AWS method, status also",
+            "uses the exit codes of pgwatchdog route, eip and dns."
         })
 final class VipCommand implements Callable<Integer> {
     /// The number of commands per action, each with its own `vip_command_timeout`: address, arping, pings.
@@ -56,12 +59,15 @@ final class VipCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "up|down|status",
             description =
-                    "up raises the virtual IP, down drops it, status says whether it is on this host.")
+                    "up assigns the virtual IP, down releases it, and status shows whether this"
+                            + " host holds it.")
     private @Nullable Action action;
 
     @Mixin private ConfigFiles config = new ConfigFiles();
 
-    @Option(names = "--force", description = "Do it even if the running daemon would undo it.")
+    @Option(
+            names = "--force",
+            description = "Make the change even if the running daemon would undo it.")
     private boolean force;
 
     @Option(names = "--json", description = "Print the status as one line of JSON.")
