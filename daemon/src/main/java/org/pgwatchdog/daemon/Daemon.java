@@ -52,7 +52,7 @@ import org.pgwatchdog.daemon.replication.OrderJson;
 import org.pgwatchdog.daemon.restart.RestartMark;
 import org.pgwatchdog.daemon.restart.RestartNote;
 import org.pgwatchdog.daemon.status.EventHistory;
-import org.pgwatchdog.daemon.status.Figures;
+import org.pgwatchdog.daemon.status.ProcessCounters;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.StatusDocument;
 import org.pgwatchdog.daemon.wiring.OwnAddress;
@@ -96,7 +96,7 @@ public final class Daemon {
     private final Supplier<MonotonicTime> clock = ProcessClock.ofThisMachine();
     private final NodeHistory nodeHistory;
     private final NoticeLog notices;
-    private final Figures figures = new Figures();
+    private final ProcessCounters figures = new ProcessCounters();
     private final PeerVipReports peerReports = new PeerVipReports();
     private final PeerPoolReports pools = new PeerPoolReports();
     private final FaultDump faultDump = new FaultDump();
@@ -549,7 +549,7 @@ public final class Daemon {
     private void shutDown(int code, String reason) {
         int result = 1;
         try {
-            // PatientStart logs the reason of repeated failures, so it is not logged again here.
+            // StartupRetry logs the reason of repeated failures, so it is not logged again here.
             LOG.atLevel(reason.equals(NOT_STARTED) ? Level.DEBUG : Level.INFO)
                     .log("ending: {}", reason);
             stack.loop().end();
@@ -557,7 +557,7 @@ public final class Daemon {
                 databases.release();
             }
             boolean released = escalation.close(FORCED_RELEASE_TIMEOUT);
-            Closings.run(
+            CloseAll.run(
                     watches::close,
                     localKey::close,
                     escalation.vip()::close,

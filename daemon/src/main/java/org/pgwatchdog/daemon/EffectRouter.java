@@ -12,7 +12,7 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.bridge.LocalPool;
 import org.pgwatchdog.daemon.loop.CoreLoop;
 import org.pgwatchdog.daemon.loop.Driver;
-import org.pgwatchdog.daemon.status.Figures;
+import org.pgwatchdog.daemon.status.ProcessCounters;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.TakeoverLog;
 
@@ -45,7 +45,7 @@ final class EffectRouter implements CoreLoop.Route<Event, Effect> {
             Driver.Clients clients,
             Optional<Driver.Witness> witness) {}
 
-    record Watchers(NoticeLog log, TakeoverLog takeovers, Figures figures) {}
+    record Watchers(NoticeLog log, TakeoverLog takeovers, ProcessCounters figures) {}
 
     /// @param modern empty for the legacy core, which has no effect for these drivers
     /// @param look returns the core's snapshot; called on the core's thread only
@@ -132,7 +132,7 @@ final class EffectRouter implements CoreLoop.Route<Event, Effect> {
     }
 
     private void count(Event event) {
-        Figures figures = watchers.figures();
+        ProcessCounters figures = watchers.figures();
         figures.stepDone();
         if (event instanceof Event.MessageReceived(var peer, _, _)) {
             figures.packetReceived();

@@ -15,7 +15,7 @@ import org.pgwatchdog.daemon.legacy.LegacyHeartbeats;
 import org.pgwatchdog.daemon.legacy.LegacyPeers;
 import org.pgwatchdog.daemon.legacy.NodeNumbering;
 import org.pgwatchdog.daemon.loop.CoreLoop;
-import org.pgwatchdog.daemon.status.Figures;
+import org.pgwatchdog.daemon.status.ProcessCounters;
 import org.pgwatchdog.daemon.status.TakeoverLog;
 import org.pgwatchdog.lifecheck.Lifecheck;
 
@@ -93,7 +93,7 @@ final class LegacyRouter implements CoreLoop.Route<LegacyEvent, LegacyEffect> {
     }
 
     private void note(MonotonicTime now, LegacyEvent event) {
-        Figures figures = watchers.figures();
+        ProcessCounters figures = watchers.figures();
         TakeoverLog takeovers = watchers.takeovers();
         figures.stepDone();
         switch (event) {

@@ -171,7 +171,7 @@ final class ModernStack implements ProtocolStack {
 
     @Override
     public void close() {
-        Closings.run(
+        CloseAll.run(
                 mesh::close,
                 knownPeers::close,
                 ipc::close,

@@ -25,7 +25,7 @@ import org.pgwatchdog.lifecheck.probe.LocalPgpoolProbe;
 /// This node's bridge to its pgpool, or a substitute with `bridge_mode = 'off'`.
 final class NodeBridge implements AutoCloseable {
     private final Optional<BridgedPool> pool;
-    private final Optional<PatientPort> tools;
+    private final Optional<RetryingListener> tools;
     private final Optional<NotifySpool> spool;
     private final LocalPool effects;
     private final ClientGate gate;
@@ -42,7 +42,7 @@ final class NodeBridge implements AutoCloseable {
         LocalPgpoolProbe local = new LocalPgpoolProbe(LifecheckWiring.localOf(settings));
         gate = ClientGate.of(settings, secrets, node, local::isStopped);
         pool = off ? Optional.empty() : Optional.of(new BridgedPool(settings, secrets, node));
-        tools = pool.map(one -> new PatientPort("its pcp tools", one::open, node.notices()));
+        tools = pool.map(one -> new RetryingListener("its pcp tools", one::open, node.notices()));
         spool =
                 settings.bridge().mode() == BridgeSettings.Mode.RELAY
                         ? Optional.of(
@@ -77,7 +77,7 @@ final class NodeBridge implements AutoCloseable {
 
     /// Opens the port for PCP tools.
     void open() {
-        tools.ifPresent(PatientPort::open);
+        tools.ifPresent(RetryingListener::open);
     }
 
     /// The backends that only this node keeps from its clients (quarantine).
@@ -136,7 +136,7 @@ final class NodeBridge implements AutoCloseable {
     public void close() {
         pool.ifPresent(one -> one.silentHosts().close());
         spool.ifPresent(NotifySpool::close);
-        tools.ifPresent(PatientPort::close);
+        tools.ifPresent(RetryingListener::close);
         pool.ifPresent(BridgedPool::close);
         gate.close();
     }

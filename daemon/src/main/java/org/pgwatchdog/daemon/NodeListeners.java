@@ -21,7 +21,7 @@ record NodeListeners(
         ProtocolStack peers,
         ControlServer control,
         HttpEndpoint http,
-        Optional<PatientPort> page,
+        Optional<RetryingListener> page,
         Optional<LeaderPort> leader)
         implements AutoCloseable {
 
@@ -38,7 +38,7 @@ record NodeListeners(
                 control,
                 http,
                 httpListen.map(at ->
-                        new PatientPort(
+                        new RetryingListener(
                                 "its status page and metrics",
                                 () -> http.start(new InetSocketAddress(at.host(), at.port())),
                                 notices)),
@@ -56,7 +56,7 @@ record NodeListeners(
                     taken.getMessage() + "; " + remedy(settings.ipc().socket()), taken);
         }
         control.start();
-        page.ifPresent(PatientPort::open);
+        page.ifPresent(RetryingListener::open);
         leader.ifPresent(LeaderPort::start);
     }
 
@@ -72,7 +72,7 @@ record NodeListeners(
     public void close() {
         peers.close();
         control.close();
-        page.ifPresent(PatientPort::close);
+        page.ifPresent(RetryingListener::close);
         http.close();
         leader.ifPresent(LeaderPort::close);
     }

@@ -18,7 +18,7 @@ import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.Suspects;
 import org.pgwatchdog.daemon.replication.ManagedReplication;
 import org.pgwatchdog.daemon.replication.ReplicationStatus;
-import org.pgwatchdog.daemon.status.Figures;
+import org.pgwatchdog.daemon.status.ProcessCounters;
 import org.pgwatchdog.daemon.status.MetricsFormat;
 import org.pgwatchdog.daemon.status.MetricsText;
 import org.pgwatchdog.daemon.status.StatusDocument;
@@ -38,7 +38,7 @@ record NodeReports(
         Supplier<WatchdogSettings> settings,
         ProtocolStack stack,
         NodeHistory history,
-        Figures figures,
+        ProcessCounters figures,
         NodeBridge bridge,
         Suspects suspects,
         PeerPoolReports pools,

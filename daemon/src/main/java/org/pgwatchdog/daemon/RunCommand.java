@@ -99,11 +99,11 @@ final class RunCommand {
         };
     }
 
-    private static int serve(PatientStart.Node node, PrintStream out)
+    private static int serve(StartupRetry.Node node, PrintStream out)
             throws StartupFailure, InterruptedException {
         try (SystemdNotifier systemd =
                 new SystemdNotifier(System.getenv(), ProcessHandle.current().pid())) {
-            PatientStart start = new PatientStart(node, systemd);
+            StartupRetry start = new StartupRetry(node, systemd);
             ProcessSignals.on("TERM", () -> start.stop("SIGTERM"));
             ProcessSignals.on("INT", () -> start.stop("SIGINT"));
             ProcessSignals.on("HUP", start::reload);

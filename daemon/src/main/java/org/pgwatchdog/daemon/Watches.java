@@ -9,7 +9,7 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.drift.DriftWatch;
 import org.pgwatchdog.daemon.ending.HostWatch;
-import org.pgwatchdog.daemon.ending.StandingAside;
+import org.pgwatchdog.daemon.ending.LeaderEligibility;
 import org.pgwatchdog.daemon.placement.PrimaryFollower;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.reach.Reachability;
@@ -39,7 +39,7 @@ final class Watches implements AutoCloseable {
             BiFunction<Optional<NodeId>, String, CompletionStage<ControlAnswer>> handOver,
             NoticeLog notices) {
         this.settings = settings;
-        var standingAside = new StandingAside(stack::offer);
+        var standingAside = new LeaderEligibility(stack::offer);
         drift = new DriftWatch(new MonitoredVip(escalation, stack, settings), notices);
         reachability =
                 new Reachability(
@@ -101,6 +101,6 @@ final class Watches implements AutoCloseable {
 
     @Override
     public void close() {
-        Closings.run(primary::close, host::close, drift::close, reachability::close);
+        CloseAll.run(primary::close, host::close, drift::close, reachability::close);
     }
 }

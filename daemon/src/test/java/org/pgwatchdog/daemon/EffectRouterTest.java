@@ -34,7 +34,7 @@ import org.pgwatchdog.daemon.bridge.LocalPool;
 import org.pgwatchdog.daemon.loop.CoreLoop;
 import org.pgwatchdog.daemon.loop.Driver;
 import org.pgwatchdog.daemon.status.EventHistory;
-import org.pgwatchdog.daemon.status.Figures;
+import org.pgwatchdog.daemon.status.ProcessCounters;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.TakeoverLog;
@@ -45,7 +45,7 @@ class EffectRouterTest {
 
     private final List<String> done = new ArrayList<>();
     private final EventHistory history = new EventHistory(InstantSource.system());
-    private final Figures figures = new Figures();
+    private final ProcessCounters figures = new ProcessCounters();
     private final TakeoverLog takeovers =
             new TakeoverLog(InstantSource.system(), MonotonicTime.ZERO, history::add);
     private final EffectRouter router =

@@ -132,7 +132,7 @@ public record DataDirectory(Path path) {
     void reload() throws IOException {
         postmaster()
                 .ifPresent(running -> {
-                    int _ = new SystemCalls(0).kill(running.pid(), SIGHUP);
+                    int _ = new PreallocatedCalls(0).kill(running.pid(), SIGHUP);
                 });
     }
 

@@ -22,7 +22,7 @@ final class ExitWatch {
     }
 
     private static void watch(Postmaster postmaster, BooleanSupplier wanted, Runnable ended) {
-        SystemCalls calls = new SystemCalls(0);
+        PreallocatedCalls calls = new PreallocatedCalls(0);
         int process = calls.openProcess(postmaster.pid());
         if (process < 0) {
             // It may have ended already.

@@ -27,13 +27,13 @@ final class FenceThread {
 
     private final List<FencedServer> servers;
     private final Permit permit;
-    private final Alarm alarm;
+    private final BootClockTimer alarm;
     private final Runnable ended;
     private final Thread thread = new Thread(this::run, "primary-fence");
     private volatile boolean closed;
 
     /// @param ended called when the permit has ended and the known primaries are suspended; must not wait
-    FenceThread(List<FencedServer> servers, Permit permit, Alarm alarm, Runnable ended) {
+    FenceThread(List<FencedServer> servers, Permit permit, BootClockTimer alarm, Runnable ended) {
         this.servers = List.copyOf(servers);
         this.permit = permit;
         this.alarm = alarm;

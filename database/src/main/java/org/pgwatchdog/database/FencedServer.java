@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One server of this host: whether it runs as a primary, and whether it is suspended.
 ///
-/// Two threads use it. The one that looks ([Lookout]) reads files and may wait for a disk; it says which process is a
+/// Two threads use it. The one that looks ([RoleMonitor]) reads files and may wait for a disk; it says which process is a
 /// primary's. The one that acts ([FenceThread]) suspends and resumes that process, and nobody else does.
 final class FencedServer {
     private final int backend;
@@ -49,7 +49,7 @@ final class FencedServer {
         }
         Postmaster running = data.postmaster().orElse(null);
         if (running != null && !running.equals(known)) {
-            obstacle = Obstacle.of(data);
+            obstacle = FencingPrecheck.of(data);
             known = running;
         }
         if (obstacle.isPresent()) {

@@ -84,7 +84,7 @@ public final class LocalServer {
     /// @throws IOException if the files cannot be read, or if the disk has not answered for a long time
     public Optional<Condition> condition() throws IOException {
         Reading now = reading();
-        Optional<Condition> condition = Limited.answer(now.task(), DISK_SLOW);
+        Optional<Condition> condition = Timeouts.answer(now.task(), DISK_SLOW);
         if (condition.isEmpty() && System.nanoTime() - now.begun() > DISK_MAX.toNanos()) {
             throw new IOException(
                     "the disk has not answered for more than " + DISK_MAX.toSeconds() + " s");
@@ -95,7 +95,7 @@ public final class LocalServer {
     /// A disk that hangs keeps one thread, not one for each look.
     private synchronized Reading reading() {
         if (reading == null || reading.task().isDone()) {
-            reading = new Reading(Limited.begin(this::read), System.nanoTime());
+            reading = new Reading(Timeouts.begin(this::read), System.nanoTime());
         }
         return reading;
     }
@@ -126,7 +126,7 @@ public final class LocalServer {
 
     /// How far its WAL goes, by its files. Blocks for a few seconds at most.
     public StoredWal storedWal() throws IOException {
-        return Limited.files(
+        return Timeouts.files(
                 name + "-wal",
                 QUESTION_MAX,
                 () -> StoredWal.read(data, ControlData.of(data).position()));

@@ -6,14 +6,14 @@ final class Permit {
     /// Until something ends it.
     static final long ALWAYS = Long.MAX_VALUE;
 
-    private final Alarm alarm;
+    private final BootClockTimer alarm;
     private final PermitFile file;
     private volatile long end;
     private volatile int lapses;
 
     /// @param alarm wakes the thread that acts when the permit ends
     /// @param file has the permit for the guard and the next process
-    Permit(Alarm alarm, PermitFile file, long end) {
+    Permit(BootClockTimer alarm, PermitFile file, long end) {
         this.alarm = alarm;
         this.file = file;
         this.end = end;

@@ -118,7 +118,7 @@ final class PermitFile {
 
     /// Waits briefly until the last renewal is in the file.
     void flush() {
-        boolean _ = Limited.await(FLUSH_MAX, () -> !writing.get() && stored == wanted);
+        boolean _ = Timeouts.await(FLUSH_MAX, () -> !writing.get() && stored == wanted);
     }
 
     private void storeRenewals() {

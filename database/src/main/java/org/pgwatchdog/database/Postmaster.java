@@ -17,8 +17,8 @@ final class Postmaster {
         this.pid = pid;
         this.started = started;
         this.file = ProcessStat.file(pid, "stat");
-        this.stat = SystemCalls.name(file.toString());
-        this.children = SystemCalls.name("/proc/" + pid + "/task/" + pid + "/children");
+        this.stat = PreallocatedCalls.name(file.toString());
+        this.children = PreallocatedCalls.name("/proc/" + pid + "/task/" + pid + "/children");
     }
 
     long pid() {
@@ -34,7 +34,7 @@ final class Postmaster {
         return file;
     }
 
-    /// The name of that file for [SystemCalls#read].
+    /// The name of that file for [PreallocatedCalls#read].
     MemorySegment stat() {
         return stat;
     }

@@ -29,12 +29,12 @@ public final class PrimaryFence implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PrimaryFence.class);
 
     private final List<FencedServer> servers;
-    private final Alarm alarm;
+    private final BootClockTimer alarm;
     private final ServerList list;
     private final Permit permit;
-    private final Lookout lookout;
+    private final RoleMonitor lookout;
     private final FenceThread thread;
-    private final Retirement retirement;
+    private final Demotion retirement;
     private final List<String> guardArguments;
     private final GuardProcess guard;
 
@@ -68,7 +68,7 @@ public final class PrimaryFence implements AutoCloseable {
                                         server.backend(),
                                         new DataDirectory(server.dataDirectory())))
                         .toList();
-        this.alarm = new Alarm();
+        this.alarm = new BootClockTimer();
         this.list = ServerList.open(stateDirectory);
         long now = alarm.now();
         PermitFile.Last last = PermitFile.last(stateDirectory);
@@ -78,8 +78,8 @@ public final class PrimaryFence implements AutoCloseable {
             list.lapse();
         }
         this.permit = new Permit(alarm, PermitFile.open(stateDirectory, end, now), end);
-        this.retirement = new Retirement(alarm, list);
-        this.lookout = new Lookout(this.servers, permit, alarm, list, retirement, listener);
+        this.retirement = new Demotion(alarm, list);
+        this.lookout = new RoleMonitor(this.servers, permit, alarm, list, retirement, listener);
         this.thread = new FenceThread(this.servers, permit, alarm, lookout::hurry);
         this.guardArguments =
                 GuardProcess.arguments(
@@ -130,7 +130,7 @@ public final class PrimaryFence implements AutoCloseable {
     /// operating system user, or unreadable files; empty if it can.
     public static Optional<String> obstacle(Server server) {
         try {
-            return Obstacle.of(new DataDirectory(server.dataDirectory()));
+            return FencingPrecheck.of(new DataDirectory(server.dataDirectory()));
         } catch (IOException e) {
             return Optional.of(e.toString());
         }

@@ -9,9 +9,9 @@ final class Processes {
     /// 7 digits and a blank each: room for more processes than a host has for one server.
     private static final int LIST_BYTES_MAX = 512 * 1024;
 
-    private final SystemCalls calls = new SystemCalls(LIST_BYTES_MAX);
+    private final PreallocatedCalls calls = new PreallocatedCalls(LIST_BYTES_MAX);
 
-    SystemCalls calls() {
+    PreallocatedCalls calls() {
         return calls;
     }
 
@@ -23,12 +23,12 @@ final class Processes {
         if (!isAlive(postmaster)) {
             return true;
         }
-        if (calls.kill(postmaster.pid(), SystemCalls.SIGSTOP) == SystemCalls.EPERM) {
+        if (calls.kill(postmaster.pid(), PreallocatedCalls.SIGSTOP) == PreallocatedCalls.EPERM) {
             return false;
         }
         for (int pass = 0; pass < PASSES_MAX; pass++) {
             boolean complete = startsNoMore(state(postmaster));
-            signalChildren(postmaster, SystemCalls.SIGSTOP);
+            signalChildren(postmaster, PreallocatedCalls.SIGSTOP);
             if (complete) {
                 return true;
             }
@@ -39,8 +39,8 @@ final class Processes {
     /// Lets them all go on.
     void resume(Postmaster postmaster) {
         if (isAlive(postmaster)) {
-            signalChildren(postmaster, SystemCalls.SIGCONT);
-            int _ = calls.kill(postmaster.pid(), SystemCalls.SIGCONT);
+            signalChildren(postmaster, PreallocatedCalls.SIGCONT);
+            int _ = calls.kill(postmaster.pid(), PreallocatedCalls.SIGCONT);
         }
     }
 
@@ -48,13 +48,13 @@ final class Processes {
     void killChildren(Postmaster postmaster) {
         if (isAlive(postmaster)) {
             boolean _ = suspend(postmaster);
-            signalChildren(postmaster, SystemCalls.SIGKILL);
+            signalChildren(postmaster, PreallocatedCalls.SIGKILL);
         }
     }
 
     void kill(Postmaster postmaster) {
         if (isAlive(postmaster)) {
-            int _ = calls.kill(postmaster.pid(), SystemCalls.SIGKILL);
+            int _ = calls.kill(postmaster.pid(), PreallocatedCalls.SIGKILL);
         }
     }
 

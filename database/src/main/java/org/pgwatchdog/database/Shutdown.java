@@ -72,7 +72,7 @@ final class Shutdown {
     /// @throws IOException if the server still runs
     void run(Duration limit) throws IOException {
         rememberCommands();
-        signal(SystemCalls.SIGINT);
+        signal(PreallocatedCalls.SIGINT);
         boolean clean = awaitCheckpoint(limit);
         if (clean) {
             boolean _ = awaitExit(GRACE);
@@ -136,10 +136,10 @@ final class Shutdown {
     /// @return empty if the file cannot be read now
     private Optional<ControlFile> control() {
         if (reading == null || reading.isDone()) {
-            reading = Limited.begin(data::control);
+            reading = Timeouts.begin(data::control);
         }
         try {
-            return Limited.answer(reading, POLL);
+            return Timeouts.answer(reading, POLL);
         } catch (IOException e) {
             LOG.debug("cannot read pg_control during the shutdown", e);
             return Optional.empty();
@@ -148,13 +148,13 @@ final class Shutdown {
 
     private void signal(int signal) throws IOException {
         if (processes.isAlive(postmaster)
-                && processes.calls().kill(postmaster.pid(), signal) == SystemCalls.EPERM) {
+                && processes.calls().kill(postmaster.pid(), signal) == PreallocatedCalls.EPERM) {
             throw new IOException(postmaster + " belongs to another user");
         }
     }
 
     private boolean awaitExit(Duration limit) throws InterruptedIOException {
-        boolean over = Limited.await(limit, this::isOver);
+        boolean over = Timeouts.await(limit, this::isOver);
         if (!over && Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("interrupted while PostgreSQL was shutting down");
         }

@@ -35,7 +35,7 @@ final class UnitStart {
         }
         try (channel) {
             channel.write(StandardCharsets.UTF_8.encode(data.path() + "\n"));
-            String answer = Limited.files(limit, () -> read(channel));
+            String answer = Timeouts.files(limit, () -> read(channel));
             if (answer.equals(NO_UNIT)) {
                 return Optional.empty();
             }

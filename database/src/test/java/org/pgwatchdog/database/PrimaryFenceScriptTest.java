@@ -28,7 +28,7 @@ class PrimaryFenceScriptTest {
     @TempDir Path state;
     @TempDir Path data;
 
-    private final SystemCalls clock = new SystemCalls(0);
+    private final PreallocatedCalls clock = new PreallocatedCalls(0);
     private ServerList list;
 
     @BeforeEach

@@ -143,8 +143,8 @@ class PrimaryFenceTest {
         assertThat(seen.look()).isTrue();
         server.stop("fast");
 
-        try (Alarm alarm = new Alarm()) {
-            assertThat(new Retirement(alarm, ServerList.open(list)).replace(seen, false))
+        try (BootClockTimer alarm = new BootClockTimer()) {
+            assertThat(new Demotion(alarm, ServerList.open(list)).replace(seen, false))
                     .isEqualTo(new Outcome.Stopped());
         }
 

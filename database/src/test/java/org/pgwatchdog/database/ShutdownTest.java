@@ -25,11 +25,11 @@ class ShutdownTest {
     void primaryWithAHangingArchiveCommandIsRestartedAsAStandby() throws Exception {
         try (SocketServers servers =
                         new SocketServers("archive_mode = on", "archive_command = " + HANGS);
-                Alarm alarm = new Alarm()) {
+                BootClockTimer alarm = new BootClockTimer()) {
             streamingStandby(servers, 1);
             servers.sql(0, WRITE);
             Postmaster command = hangingCommand(servers);
-            Retirement retirement = new Retirement(alarm, ServerList.open(servers.home()));
+            Demotion retirement = new Demotion(alarm, ServerList.open(servers.home()));
 
             Outcome outcome = retirement.replace(new FencedServer(0, servers.data(0)), true);
 

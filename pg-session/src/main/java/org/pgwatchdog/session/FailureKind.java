@@ -36,7 +36,7 @@ public enum FailureKind {
         return switch (failure) {
             case ConnectException _ -> DOWN;
             case UnknownHostException _, BindException _ -> UNSEEN;
-            default -> WayOut.isOpen(to) ? DOWN : UNSEEN;
+            default -> LocalRouteCheck.isOpen(to) ? DOWN : UNSEEN;
         };
     }
 

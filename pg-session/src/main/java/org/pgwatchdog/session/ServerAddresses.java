@@ -68,7 +68,7 @@ public final class ServerAddresses {
     /// Whether this host has a route to the address, and an interface that is up. If not, a failed connection shows
     /// nothing about the server.
     public static boolean isRouted(InetSocketAddress address) {
-        return WayOut.isOpen(address);
+        return LocalRouteCheck.isOpen(address);
     }
 
     /// Connects to a server by the first address that accepts the connection.

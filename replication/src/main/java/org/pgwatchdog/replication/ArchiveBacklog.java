@@ -159,7 +159,7 @@ final class ArchiveBacklog implements AutoCloseable {
                 noteRemovedFiles();
             }
             lastTimeline = timeline;
-            if (Pace.since(removedAt).compareTo(GAP_REPORTED) > 0) {
+            if (Polling.since(removedAt).compareTo(GAP_REPORTED) > 0) {
                 removed.clear();
             }
             archive.rememberEnvironment();

@@ -56,7 +56,7 @@ final class ConfigurationCheck {
     /// Adds its findings to the details of a report.
     Details addTo(Details details) throws SessionException {
         Result result = last;
-        if (result == null || Pace.since(result.at()).compareTo(AGE_MAX) > 0) {
+        if (result == null || Polling.since(result.at()).compareTo(AGE_MAX) > 0) {
             result = new Result(check(), System.nanoTime());
             last = result;
         }

@@ -49,8 +49,8 @@ final class Database implements AutoCloseable {
     private final ReplicationPlan.Member member;
     private final Optional<LocalServer> local;
     private final Sql sql;
-    private final Questions questions;
-    private final Examination examination;
+    private final StatusQueries questions;
+    private final StatusCollector examination;
     private final Promoter promoter;
     private final ReentrantLock changing = new ReentrantLock();
     private final AtomicLong failoverOrders = new AtomicLong();
@@ -75,8 +75,8 @@ final class Database implements AutoCloseable {
         this.member = member;
         this.local = local;
         this.sql = new Sql(this::logins, local.isPresent());
-        this.questions = new Questions(plan, member.backend(), sql, this::managedConninfo);
-        this.examination = new Examination(questions, local);
+        this.questions = new StatusQueries(plan, member.backend(), sql, this::managedConninfo);
+        this.examination = new StatusCollector(questions, local);
         this.promoter = new Promoter(plan, limits, this, sql, questions);
     }
 
@@ -253,7 +253,7 @@ final class Database implements AutoCloseable {
 
     /// Makes one change at a time.
     void change(Change change) throws StepFailure {
-        if (!Pace.until(Duration.ofSeconds(1), changing::tryLock)) {
+        if (!Polling.until(Duration.ofSeconds(1), changing::tryLock)) {
             throw StepFailure.of("backend " + member.backend() + " is busy with another step");
         }
         try {
@@ -335,7 +335,7 @@ final class Database implements AutoCloseable {
         if (before.has(Flag.DELAYED)) {
             // Its startup process would stop the WAL receiver only after the delay.
             terminateReceiver();
-        } else if (!Pace.until(CUT_OFF, () -> report().receiver().isCutOff())) {
+        } else if (!Polling.until(CUT_OFF, () -> report().receiver().isCutOff())) {
             throw StepFailure.of("the receiver of backend " + member.backend() + " does not end");
         }
     }
@@ -343,7 +343,7 @@ final class Database implements AutoCloseable {
     private void terminateReceiver() throws SessionException {
         sql.ask("SELECT pg_terminate_backend(pid) FROM pg_stat_wal_receiver");
         boolean _ =
-                Pace.until(
+                Polling.until(
                         CUT_OFF, () -> sql.ask("SELECT pid FROM pg_stat_wal_receiver").isEmpty());
     }
 

@@ -217,7 +217,7 @@ final class Databases implements AutoCloseable {
                 ? reply
                 : reply.with(
                         new Reply.LastPrimary(
-                                primary.report(), Pace.since(primary.at()).toMillis()));
+                                primary.report(), Polling.since(primary.at()).toMillis()));
     }
 
     /// A former primary is compared with its new source here, because a leader of an earlier release does not do that.
@@ -308,7 +308,7 @@ final class Databases implements AutoCloseable {
     /// The last report of a database, if it is not older than that.
     Optional<Report> recent(int backend, Duration age) {
         return Optional.ofNullable(seen.get(backend))
-                .filter(one -> Pace.since(one.at()).compareTo(age) < 0)
+                .filter(one -> Polling.since(one.at()).compareTo(age) < 0)
                 .map(Seen::report);
     }
 

@@ -89,14 +89,14 @@ final class Failover {
         Set<Class<?>> taken = new HashSet<>();
         while (cluster.mayFailOver()) {
             Succession.Step step =
-                    succession.next(Pace.since(begun), cluster.view(), reports.values());
+                    succession.next(Polling.since(begun), cluster.view(), reports.values());
             if (step instanceof Succession.Step.Done(int primary)) {
                 return done(primary);
             }
             boolean hopeless =
                     (step instanceof Succession.Step.Attach && !mayAttach)
                             || step.equals(new Succession.Step.Wait(MaintenanceMode.OBSTACLE));
-            boolean late = !isOwed(step, taken) && Pace.since(start).compareTo(limit) > 0;
+            boolean late = !isOwed(step, taken) && Polling.since(start).compareTo(limit) > 0;
             if (hopeless || late || Thread.currentThread().isInterrupted()) {
                 return Reply.failed(-1, "no standby is promoted: " + whyNotDone(step));
             }
@@ -237,7 +237,7 @@ final class Failover {
         Report goal = Objects.requireNonNull(reports.get(source));
         boolean done =
                 heard(databases.send(Order.of(Order.Kind.CATCH_UP, backend, source)))
-                        && Pace.until(CATCH_UP, () -> databases.look(backend).hasAllOf(goal));
+                        && Polling.until(CATCH_UP, () -> databases.look(backend).hasAllOf(goal));
         if (done) {
             notes.add("it got the last writes from backend " + source);
         } else {

@@ -18,7 +18,7 @@ import org.pgwatchdog.replication.rules.Upkeep;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps one database following the primary: a thread that asks [Upkeep] for the next step, and has [Repairs] take it.
+/// Keeps one database following the primary: a thread that asks [Upkeep] for the next step, and has [StandbyActions] take it.
 final class Keeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Keeper.class);
 
@@ -44,7 +44,7 @@ final class Keeper implements AutoCloseable {
     private final boolean eligible;
     private final List<Integer> others;
     private final Upkeep upkeep;
-    private final Repairs repairs;
+    private final StandbyActions repairs;
     private final Optional<ArchiveBacklog> backlog;
     private final Optional<InheritedWal> inherited;
     private final BooleanSupplier responsible;
@@ -83,7 +83,7 @@ final class Keeper implements AutoCloseable {
                                 database.local().isPresent(),
                                 plan.autoCopy()),
                         limits);
-        this.repairs = new Repairs(plan, database, databases, cluster);
+        this.repairs = new StandbyActions(plan, database, databases, cluster);
         this.backlog = database.local().map(ArchiveBacklog::new);
         this.inherited =
                 database.local()
@@ -153,7 +153,7 @@ final class Keeper implements AutoCloseable {
                 LOG.error("keeping backend {} failed", backend, fault);
             }
             LockSupport.parkNanos(
-                    (busy || Pace.since(changedAt).compareTo(ALERT_FOR) < 0 ? ALERT : CALM)
+                    (busy || Polling.since(changedAt).compareTo(ALERT_FOR) < 0 ? ALERT : CALM)
                             .toNanos());
         }
     }
@@ -161,7 +161,7 @@ final class Keeper implements AutoCloseable {
     private void round() {
         Upkeep.Order order = ordered.getAndSet(Upkeep.Order.NONE);
         if (order != Upkeep.Order.NONE) {
-            upkeep.ordered(Pace.since(started), order);
+            upkeep.ordered(Polling.since(started), order);
         }
         long failoverOrders = database.failoverOrders();
         ClusterView view = cluster.view();
@@ -176,7 +176,7 @@ final class Keeper implements AutoCloseable {
         boolean maintenance = cluster.isInMaintenance();
         upkeep.maintenanceIs(maintenance);
         Upkeep.Step step =
-                upkeep.next(Pace.since(started), view, own, source.report(), source.history());
+                upkeep.next(Polling.since(started), view, own, source.report(), source.history());
         publish();
         tellNewWarnings(withBacklog(own));
         if (view.inTouch() && own.streamsFrom(view.primary())) {
@@ -192,8 +192,8 @@ final class Keeper implements AutoCloseable {
             lastSeen = seen;
             changedAt = System.nanoTime();
         }
-        Repairs.Basis basis =
-                new Repairs.Basis(own, source.report(), source.history(), failoverOrders);
+        StandbyActions.Basis basis =
+                new StandbyActions.Basis(own, source.report(), source.history(), failoverOrders);
         repairs.keepFailoverSlots(view, basis);
         if (step == Upkeep.Step.REST && !maintenance) {
             tidySlots(view, own);
@@ -213,7 +213,7 @@ final class Keeper implements AutoCloseable {
         return local.detached().contains(backend) ? local : databases.records().read();
     }
 
-    private void take(Upkeep.Step step, Repairs.Basis basis) {
+    private void take(Upkeep.Step step, StandbyActions.Basis basis) {
         Trouble result = Trouble.NONE;
         rewinds = step == Upkeep.Step.REWIND;
         try {
@@ -228,7 +228,7 @@ final class Keeper implements AutoCloseable {
             rewinds = false;
         }
         if (!closed) {
-            upkeep.ended(Pace.since(started), step, result);
+            upkeep.ended(Polling.since(started), step, result);
             publish();
         }
     }
@@ -284,11 +284,11 @@ final class Keeper implements AutoCloseable {
         closed = true;
         backlog.ifPresent(ArchiveBacklog::close);
         inherited.ifPresent(InheritedWal::close);
-        boolean _ = Pace.until(REWIND_AT_END, () -> !rewinds);
+        boolean _ = Polling.until(REWIND_AT_END, () -> !rewinds);
         if (repairs.isFetching()) {
             // Ends pg_basebackup. Other programs go on: one may be starting PostgreSQL.
             thread.interrupt();
-            boolean _ = Pace.until(CALM, () -> !thread.isAlive());
+            boolean _ = Polling.until(CALM, () -> !thread.isAlive());
         }
         LockSupport.unpark(thread);
     }

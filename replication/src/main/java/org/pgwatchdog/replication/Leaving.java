@@ -67,13 +67,13 @@ final class Leaving {
             return Reply.done(-1, "this host has no backend");
         }
         // A leader must not stop in the middle of another host's switchover.
-        boolean _ = Waits.sleep(POOLS) && Pace.until(TURN, () -> !turn.isLocked());
+        boolean _ = Waits.sleep(POOLS) && Polling.until(TURN, () -> !turn.isLocked());
         return Reply.done(-1, String.join("\n", results));
     }
 
     /// Runs on the leader.
     Reply grant(int backend, Replacement replacement) throws StepFailure {
-        if (!Pace.until(TURN, () -> !switching.getAsBoolean() && turn.tryLock())) {
+        if (!Polling.until(TURN, () -> !switching.getAsBoolean() && turn.tryLock())) {
             throw StepFailure.of("another switchover is under way");
         }
         try {

@@ -33,7 +33,7 @@ final class Promoter {
     private final FailoverLimits limits;
     private final Database database;
     private final Sql sql;
-    private final Questions questions;
+    private final StatusQueries questions;
     private final int backend;
     private volatile boolean promoting;
     private volatile long promotingSince = System.nanoTime() - PROMOTION_FORGOTTEN.toNanos();
@@ -46,7 +46,7 @@ final class Promoter {
             FailoverLimits limits,
             Database database,
             Sql sql,
-            Questions questions) {
+            StatusQueries questions) {
         this.limits = limits;
         this.plan = plan;
         this.database = database;
@@ -80,7 +80,7 @@ final class Promoter {
 
     /// Whether the server was told to become the primary a short time ago, whatever the result was.
     boolean wasToldRecently() {
-        return Pace.since(promotingSince).compareTo(PROMOTION_FORGOTTEN) < 0;
+        return Polling.since(promotingSince).compareTo(PROMOTION_FORGOTTEN) < 0;
     }
 
     /// The restart has cancelled a promotion, and the next one must not use the archive.
@@ -130,7 +130,7 @@ final class Promoter {
                 throw e;
             }
         }
-        if (!Pace.until(PROMOTION, questions::isPrimary)) {
+        if (!Polling.until(PROMOTION, questions::isPrimary)) {
             throw StepFailure.of("backend " + backend + " is still being promoted");
         }
         promoting = false;
@@ -154,11 +154,11 @@ final class Promoter {
         } else if (before.has(Flag.REPLAY_PAUSED)) {
             sql.ask("SELECT pg_wal_replay_resume()");
         }
-        if (Pace.until(QUERY_GRACE, questions::hasReplayedAll)) {
+        if (Polling.until(QUERY_GRACE, questions::hasReplayedAll)) {
             return;
         }
         database.terminateQueries();
-        if (!Pace.until(REPLAY, questions::hasReplayedAll)) {
+        if (!Polling.until(REPLAY, questions::hasReplayedAll)) {
             throw StepFailure.of("backend " + backend + " is still replaying its WAL");
         }
     }

@@ -9,13 +9,13 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.RewindRefusal;
 import org.pgwatchdog.database.Rewinder;
 import org.pgwatchdog.database.Upstream;
-import org.pgwatchdog.replication.Repairs.Basis;
+import org.pgwatchdog.replication.StandbyActions.Basis;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 
 /// The two steps that replace files of a data directory: `pg_rewind` and a new base backup. One thread.
 final class Rebuild {
-    private final Repairs repairs;
+    private final StandbyActions repairs;
     private final Database database;
     private final Databases databases;
     private final Cluster cluster;
@@ -25,7 +25,7 @@ final class Rebuild {
     /// The primary's timeline if the last attempt found nothing to rewind, otherwise zero.
     private long foundNothingOn;
 
-    Rebuild(Repairs repairs, Database database, Databases databases, Cluster cluster) {
+    Rebuild(StandbyActions repairs, Database database, Databases databases, Cluster cluster) {
         this.repairs = repairs;
         this.database = database;
         this.databases = databases;

@@ -356,7 +356,7 @@ public final class Replication implements AutoCloseable {
         return lost >= 0
                 || hostIsMissing
                 || allHaveBooted
-                || Pace.since(statesSince).compareTo(patience) >= 0;
+                || Polling.since(statesSince).compareTo(patience) >= 0;
     }
 
     private void fillVacancy(ClusterView view) {

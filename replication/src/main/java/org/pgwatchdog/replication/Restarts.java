@@ -135,7 +135,7 @@ record Restarts(Databases databases, Cluster cluster) {
         Reply _ = databases.send(Order.of(Order.Kind.CHECKPOINT, backend)).orThrow();
         return cluster.inMaintenance(() -> {
             Reply reply = databases.send(Order.of(Order.Kind.RESTART, backend));
-            return !reply.succeeded() || Pace.until(RETURN, () -> serves(backend))
+            return !reply.succeeded() || Polling.until(RETURN, () -> serves(backend))
                     ? reply
                     : Reply.failed(
                             backend,

@@ -61,7 +61,7 @@ record Switchover(Databases databases, Cluster cluster) {
             return Reply.done(successor, "backend " + successor + " is the primary now");
         }
         boolean back =
-                Pace.until(
+                Polling.until(
                         RETURN,
                         () ->
                                 cluster.view().isAttached(old)

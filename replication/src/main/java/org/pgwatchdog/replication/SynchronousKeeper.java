@@ -98,7 +98,7 @@ final class SynchronousKeeper implements AutoCloseable {
             } catch (RuntimeException fault) { // The next round may succeed.
                 LOG.error("managing the synchronous standbys of backend {} failed", backend, fault);
             }
-            boolean alert = rules == null && Pace.since(hurriedAt).compareTo(CALM) < 0;
+            boolean alert = rules == null && Polling.since(hurriedAt).compareTo(CALM) < 0;
             LockSupport.parkNanos((alert ? BRIEF : pause).toNanos());
         }
     }
@@ -123,16 +123,16 @@ final class SynchronousKeeper implements AutoCloseable {
         }
         SynchronousSet current = rules;
         if (current == null || current.timeline() != own.get().timeline()) {
-            current = new SynchronousSet(backend, limits, names, Pace.since(started), own.get());
+            current = new SynchronousSet(backend, limits, names, Polling.since(started), own.get());
             rules = current;
         }
         current.noteCopy(records.local());
-        return take(current, current.next(Pace.since(started), view, own.get()), failoverOrders);
+        return take(current, current.next(Polling.since(started), view, own.get()), failoverOrders);
     }
 
     private void refresh(ClusterView view) {
         if (view.inTouch()
-                && (!view.equals(refreshedFor) || Pace.since(refreshedAt).compareTo(REFRESH) > 0)) {
+                && (!view.equals(refreshedFor) || Polling.since(refreshedAt).compareTo(REFRESH) > 0)) {
             refreshedAt = System.nanoTime();
             boolean _ = Task.tryRun("cluster-record-refresh", 2, records::read);
         }

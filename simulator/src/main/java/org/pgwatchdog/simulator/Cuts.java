@@ -18,10 +18,10 @@ final class Cuts {
     }
 
     /// The links, in both directions, between each host of `side` and each of `others` that is not on that side.
-    static List<Link> between(List<? extends Host<?>> side, List<? extends Host<?>> others) {
+    static List<Link> between(List<? extends SimulatedHost<?>> side, List<? extends SimulatedHost<?>> others) {
         List<Link> links = new ArrayList<>();
-        for (Host<?> inside : side) {
-            for (Host<?> outside : others) {
+        for (SimulatedHost<?> inside : side) {
+            for (SimulatedHost<?> outside : others) {
                 if (!side.contains(outside)) {
                     links.add(new Link(inside.id(), outside.id()));
                     links.add(new Link(outside.id(), inside.id()));
@@ -31,7 +31,7 @@ final class Cuts {
         return links;
     }
 
-    boolean passes(Host<?> from, Host<?> to) {
+    boolean passes(SimulatedHost<?> from, SimulatedHost<?> to) {
         return !cut[from.id()][to.id()];
     }
 

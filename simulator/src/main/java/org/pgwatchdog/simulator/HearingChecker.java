@@ -9,7 +9,7 @@ import org.pgwatchdog.core.model.NodeId;
 /// question does not count.
 final class HearingChecker {
     private final SimHost host;
-    private final Timeline timeline;
+    private final VirtualScheduler timeline;
     private final long gapMax;
     private final long deadtime;
     private final TreeMap<NodeId, Row> rows = new TreeMap<>();
@@ -21,7 +21,7 @@ final class HearingChecker {
         private long mute = Long.MIN_VALUE / 2;
     }
 
-    HearingChecker(SimHost host, Timeline timeline, NodeSettings settings) {
+    HearingChecker(SimHost host, VirtualScheduler timeline, NodeSettings settings) {
         this.host = host;
         this.timeline = timeline;
         this.gapMax = settings.keepalive().multipliedBy(5).dividedBy(4).toNanos();

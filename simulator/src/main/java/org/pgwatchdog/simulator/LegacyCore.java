@@ -9,19 +9,19 @@ import org.pgwatchdog.core.legacy.LegacyWatchdog;
 import org.pgwatchdog.core.legacy.message.WallTime;
 import org.pgwatchdog.core.model.MonotonicTime;
 
-/// The cores for Pgpool-II 3.3 and 3.4. As with [Core], tests can replace them by broken ones.
+/// The cores for Pgpool-II 3.3 and 3.4. As with [SimulatedCore], tests can replace them by broken ones.
 final class LegacyCore {
     private LegacyCore() {}
 
     /// Creates the core for one process of a node.
     @FunctionalInterface
     interface Maker {
-        Core<LegacyEvent, LegacyEffect, LegacySnapshot> make(
+        SimulatedCore<LegacyEvent, LegacyEffect, LegacySnapshot> make(
                 LegacyConfig config, MonotonicTime origin, WallTime wall);
     }
 
     /// The real core.
-    static Core<LegacyEvent, LegacyEffect, LegacySnapshot> real(
+    static SimulatedCore<LegacyEvent, LegacyEffect, LegacySnapshot> real(
             LegacyConfig config, MonotonicTime origin, WallTime wall) {
         return with(LegacyRules.STANDARD).make(config, origin, wall);
     }
@@ -30,7 +30,7 @@ final class LegacyCore {
     static Maker with(LegacyRules rules) {
         return (config, origin, wall) -> {
             LegacyWatchdog watchdog = new LegacyWatchdog(config, origin, wall, rules);
-            return Core.of(watchdog, watchdog::snapshot);
+            return SimulatedCore.of(watchdog, watchdog::snapshot);
         };
     }
 }

@@ -25,7 +25,7 @@ import org.pgwatchdog.lifecheck.detect.HeartbeatDetector;
 import org.pgwatchdog.lifecheck.detect.LifecheckVerdict;
 
 /// One host of a legacy cluster: its watchdog process with the drivers and the life check.
-final class LegacySimHost extends Host<Core<LegacyEvent, LegacyEffect, LegacySnapshot>> {
+final class LegacySimHost extends SimulatedHost<SimulatedCore<LegacyEvent, LegacyEffect, LegacySnapshot>> {
     private final LegacySimulation cluster;
     private final LegacyConfig config;
     private final Prng prng;
@@ -131,7 +131,7 @@ final class LegacySimHost extends Host<Core<LegacyEvent, LegacyEffect, LegacySna
     }
 
     private void step(LegacyEvent event) {
-        Core<LegacyEvent, LegacyEffect, LegacySnapshot> core = life().orElseThrow();
+        SimulatedCore<LegacyEvent, LegacyEffect, LegacySnapshot> core = life().orElseThrow();
         List<LegacyEffect> effects = core.step(cluster.now(), event);
         cluster.traced(this, event, effects);
         judge(core.snapshot(cluster.now()));
@@ -169,7 +169,7 @@ final class LegacySimHost extends Host<Core<LegacyEvent, LegacyEffect, LegacySna
     /// Schedules the wake-up for the core's deadline. Only the earliest wake-up is pending.
     private void setAlarm() {
         MonotonicTime soonest = cluster.now().plus(LegacySimulation.GRAIN);
-        MonotonicTime due = life().map(Core::deadline).orElse(MonotonicTime.NEVER).laterOf(soonest);
+        MonotonicTime due = life().map(SimulatedCore::deadline).orElse(MonotonicTime.NEVER).laterOf(soonest);
         if (due.isBefore(alarm)) {
             alarm = due;
             int mine = lifeNumber();

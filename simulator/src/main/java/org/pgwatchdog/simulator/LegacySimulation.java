@@ -62,7 +62,7 @@ public final class LegacySimulation {
     final LegacyInterlockChecker interlock = new LegacyInterlockChecker(this);
 
     private final SimulationOptions options;
-    private final Timeline timeline = new Timeline();
+    private final VirtualScheduler timeline = new VirtualScheduler();
     private final Trace trace;
     private final LegacyTrouble trouble;
     private final Prng calm;
@@ -177,7 +177,7 @@ public final class LegacySimulation {
         if (network.isCut() && hosts.size() == LEAST_NODES) {
             excused = now().plus(PAIR_HEALS);
         }
-        List<Integer> holders = segment.holders().stream().map(Host::id).toList();
+        List<Integer> holders = segment.holders().stream().map(SimulatedHost::id).toList();
         if (holders.size() > 1 && !isExcused()) {
             throw Violation.safety("the address is on " + holders);
         }
@@ -216,7 +216,7 @@ public final class LegacySimulation {
     public static SimulationResult run(SimulationOptions options, LifeWatcher watcher) {
         LegacyCore.Maker watched =
                 (config, origin, wall) ->
-                        Core.watched(
+                        SimulatedCore.watched(
                                 LegacyCore.real(config, origin, wall),
                                 watcher.begins(config, origin, wall));
         return new LegacySimulation(options, watched, Optional.empty(), false).run();

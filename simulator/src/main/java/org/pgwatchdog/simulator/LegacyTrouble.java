@@ -127,7 +127,7 @@ final class LegacyTrouble {
             rest.remove(next);
             apart.add(next);
         }
-        trace.note("all", "falls in two: " + apart.stream().map(Host::id).toList());
+        trace.note("all", "falls in two: " + apart.stream().map(SimulatedHost::id).toList());
         cutFor(howLong, Cuts.between(apart, rest));
     }
 

@@ -11,9 +11,9 @@ import org.pgwatchdog.core.model.MonotonicTime;
 
 /// A core that behaves like a native node. It neither sends nor understands extensions of the native protocol. It
 /// therefore waits as long as natives do, votes for every candidate, and knows no leases.
-final class NativeCore extends Core.Decorated<Event, Effect, ClusterSnapshot> {
+final class NativeCore extends SimulatedCore.Decorated<Event, Effect, ClusterSnapshot> {
     /// @param core a core without leases
-    NativeCore(Core<Event, Effect, ClusterSnapshot> core) {
+    NativeCore(SimulatedCore<Event, Effect, ClusterSnapshot> core) {
         super(core);
     }
 

@@ -47,7 +47,7 @@ final class NodeLife {
     final Optional<SimBridge> bridge;
 
     private final SimCluster cluster;
-    private final Core<Event, Effect, ClusterSnapshot> core;
+    private final SimulatedCore<Event, Effect, ClusterSnapshot> core;
     private final StepChecker checker;
     private final Deque<Event> inbox = new ArrayDeque<>();
     private final TreeSet<Long> owedAnswers = new TreeSet<>();
@@ -87,11 +87,11 @@ final class NodeLife {
         this.wakeAt = Long.MAX_VALUE;
     }
 
-    private static Core<Event, Effect, ClusterSnapshot> core(
+    private static SimulatedCore<Event, Effect, ClusterSnapshot> core(
             SimCluster cluster, SimHost host, WatchdogConfig config, int firstCommandId) {
         VoterMemory memory = cluster.votes(host).memory();
         return cluster.plan.isNative(host.id())
-                ? new NativeCore(Core.real(config, firstCommandId, memory))
+                ? new NativeCore(SimulatedCore.real(config, firstCommandId, memory))
                 : cluster.coreMaker.make(config, firstCommandId, memory);
     }
 

@@ -31,8 +31,8 @@ final class SimCluster {
                     .plusSeconds(5);
 
     final ClusterPlan plan;
-    final Core.Maker coreMaker;
-    final Timeline timeline;
+    final SimulatedCore.Maker coreMaker;
+    final VirtualScheduler timeline;
     final Trace trace;
     final List<SimHost> hosts;
     final SimNetwork network;
@@ -73,7 +73,7 @@ final class SimCluster {
     private boolean votesWereLost;
     private boolean guardsDieToo;
 
-    SimCluster(ClusterPlan plan, Seed seed, Core.Maker coreMaker, Timeline timeline, Trace trace) {
+    SimCluster(ClusterPlan plan, Seed seed, SimulatedCore.Maker coreMaker, VirtualScheduler timeline, Trace trace) {
         this.plan = plan;
         this.seed = seed;
         this.coreMaker = coreMaker;

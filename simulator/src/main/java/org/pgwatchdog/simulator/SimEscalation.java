@@ -24,7 +24,7 @@ final class SimEscalation {
 
     private final SimHost host;
     private final SimSegment<SimHost> segment;
-    private final Timeline timeline;
+    private final VirtualScheduler timeline;
     private final Prng prng;
     private final RouteKeeper routes;
     private final NodeLife life;

@@ -5,7 +5,7 @@ import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.WatchdogState;
 
 /// A host for Pgpool-II 3.5 and later. It may lose power, and its kernel keeps only some datagrams for a frozen process.
-final class SimHost extends Host<NodeLife> {
+final class SimHost extends SimulatedHost<NodeLife> {
     /// Maximum number of datagrams that the kernel keeps for a process that does not read (about 208 KiB of buffer).
     private static final int DATAGRAM_BACKLOG_MAX = 128;
 

@@ -9,13 +9,13 @@ import org.pgwatchdog.core.model.Durations;
 /// The network between the hosts: connections that behave like TCP, datagrams that behave like UDP, and cuts in each
 /// direction. A connection never loses bytes silently: it is delayed, stalls, or ends on one or both sides.
 final class SimNetwork {
-    private final Timeline timeline;
+    private final VirtualScheduler timeline;
     private final Prng prng;
     final Cuts cuts;
     private final List<SimStream> streams = new ArrayList<>();
     private DatagramFaults datagramFaults = DatagramFaults.NONE;
 
-    SimNetwork(Timeline timeline, Prng prng, int hosts) {
+    SimNetwork(VirtualScheduler timeline, Prng prng, int hosts) {
         this.timeline = timeline;
         this.prng = prng;
         this.cuts = new Cuts(hosts, this::resumeStalled);

@@ -6,13 +6,13 @@ import java.util.List;
 /// when its time is over. The class does not know which host should have the address.
 ///
 /// @param <H> the hosts
-final class SimSegment<H extends Host<?>> {
-    private final Timeline timeline;
+final class SimSegment<H extends SimulatedHost<?>> {
+    private final VirtualScheduler timeline;
     private final List<H> hosts;
     private final boolean[] raised;
     private final long[] expires;
 
-    SimSegment(Timeline timeline, List<H> hosts) {
+    SimSegment(VirtualScheduler timeline, List<H> hosts) {
         this.timeline = timeline;
         this.hosts = hosts;
         this.raised = new boolean[hosts.size()];

@@ -24,7 +24,7 @@ public final class Simulation {
 
     private final SimulationOptions options;
     private final LongSupplier nanoTime;
-    private Core.Maker coreMaker;
+    private SimulatedCore.Maker coreMaker;
     private boolean everyStep;
     private Consumer<SimCluster> arrangement = _ -> {};
 
@@ -36,10 +36,10 @@ public final class Simulation {
     ///
     /// @param nanoTime the caller's clock, for example `System::nanoTime`; it has no influence on the run
     public Simulation(SimulationOptions options, LongSupplier nanoTime) {
-        this(options, Core::real, nanoTime);
+        this(options, SimulatedCore::real, nanoTime);
     }
 
-    Simulation(SimulationOptions options, Core.Maker coreMaker, LongSupplier nanoTime) {
+    Simulation(SimulationOptions options, SimulatedCore.Maker coreMaker, LongSupplier nanoTime) {
         this.options = options;
         this.coreMaker = coreMaker;
         this.nanoTime = nanoTime;
@@ -63,10 +63,10 @@ public final class Simulation {
 
     /// Reports every process to `watcher`. This does not change the run.
     public Simulation watchedBy(LifeWatcher watcher) {
-        Core.Maker maker = coreMaker;
+        SimulatedCore.Maker maker = coreMaker;
         coreMaker =
                 (config, firstCommandId, memory) ->
-                        Core.watched(
+                        SimulatedCore.watched(
                                 maker.make(config, firstCommandId, memory),
                                 watcher.begins(config, firstCommandId, memory));
         return this;
@@ -101,7 +101,7 @@ public final class Simulation {
         }
         Seed seed = new Seed(options.seed());
         ClusterPlan plan = ClusterPlan.draw(options, seed);
-        Timeline timeline = new Timeline();
+        VirtualScheduler timeline = new VirtualScheduler();
         Trace trace = new Trace(timeline, out, everyStep);
         SimCluster cluster = new SimCluster(plan, seed, coreMaker, timeline, trace);
         arrange(cluster);
@@ -139,7 +139,7 @@ public final class Simulation {
     }
 
     private void play(SimCluster cluster, Nemesis nemesis, Prng prng) {
-        Timeline timeline = cluster.timeline;
+        VirtualScheduler timeline = cluster.timeline;
         for (SimHost host : cluster.hosts) {
             timeline.after(prng.between(Duration.ZERO, startSpread()), () -> cluster.start(host));
         }

@@ -33,7 +33,7 @@ final class Trace {
     /// The number of trace lines that are kept for the report of a failure.
     private static final int TRACE_LINES_MAX = 200;
 
-    private final Timeline timeline;
+    private final VirtualScheduler timeline;
     private final Optional<PrintStream> out;
     private final Map<NoticeCode, Long> notices = new EnumMap<>(NoticeCode.class);
     private final Deque<Line> lastLines = new ArrayDeque<>();
@@ -43,7 +43,7 @@ final class Trace {
 
     /// @param out where lines are printed; if empty, they are formatted only when needed
     /// @param everyStep whether to print every step with its effects, not only transitions
-    Trace(Timeline timeline, Optional<PrintStream> out, boolean everyStep) {
+    Trace(VirtualScheduler timeline, Optional<PrintStream> out, boolean everyStep) {
         this.timeline = timeline;
         this.out = out;
         this.everyStep = everyStep;
@@ -116,7 +116,7 @@ final class Trace {
         line(who, () -> text);
     }
 
-    void note(Host<?> host, String text) {
+    void note(SimulatedHost<?> host, String text) {
         note(host.toString(), text);
     }
 

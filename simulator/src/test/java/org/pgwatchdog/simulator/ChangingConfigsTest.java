@@ -18,9 +18,9 @@ final class ChangingConfigsTest {
 
     @Test
     void aPromiseThatLastsAsLongAsTheOwnLeaseIsCaught() {
-        Core.Maker mutant =
+        SimulatedCore.Maker mutant =
                 (config, id, memory) ->
-                        Core.with(
+                        SimulatedCore.with(
                                         new SafetyRules() {
                                             @Override
                                             public MonotonicTime boundUntil(
@@ -45,7 +45,7 @@ final class ChangingConfigsTest {
                 .isGreaterThan(10);
     }
 
-    private static boolean isCaught(Profile profile, int seeds, Core.Maker mutant) {
+    private static boolean isCaught(Profile profile, int seeds, SimulatedCore.Maker mutant) {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + seeds; seed++) {
             SimulationResult result = SilentRun.of(SilentRun.three(profile, seed), mutant);
             if (result.kind() == SimulationResult.Kind.SAFETY) {

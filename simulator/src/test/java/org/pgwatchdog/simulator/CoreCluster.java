@@ -41,7 +41,7 @@ public final class CoreCluster {
     /// @param promotesByRecord false lets fencing resume a former primary
     /// @param drivers called when a process starts; the result receives the effects of its core
     public CoreCluster(
-            Timeline timeline,
+            VirtualScheduler timeline,
             long seed,
             int nodes,
             boolean promotesByRecord,
@@ -104,23 +104,23 @@ public final class CoreCluster {
                 Optional.of(lease));
     }
 
-    private Core<Event, Effect, ClusterSnapshot> core(
+    private SimulatedCore<Event, Effect, ClusterSnapshot> core(
             WatchdogConfig config, int firstCommandId, VoterMemory memory) {
         Node node =
                 new Node(
                         cluster.host(config.localId().value()),
-                        Core.real(config, firstCommandId, memory));
-        return Core.watched(node.core, node::stepped);
+                        SimulatedCore.real(config, firstCommandId, memory));
+        return SimulatedCore.watched(node.core, node::stepped);
     }
 
     /// One process of a node.
     public final class Node {
         private final SimHost host;
-        private final Core<Event, Effect, ClusterSnapshot> core;
+        private final SimulatedCore<Event, Effect, ClusterSnapshot> core;
         private @Nullable NodeLife life;
         private Consumer<Effect> effects = _ -> {};
 
-        private Node(SimHost host, Core<Event, Effect, ClusterSnapshot> core) {
+        private Node(SimHost host, SimulatedCore<Event, Effect, ClusterSnapshot> core) {
             this.host = host;
             this.core = core;
         }

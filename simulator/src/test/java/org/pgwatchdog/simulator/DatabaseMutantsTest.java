@@ -33,7 +33,7 @@ final class DatabaseMutantsTest {
                 firstFailure(
                         Profile.DATABASES,
                         (config, firstId, memory) ->
-                                Core.real(withoutConsensus(config), firstId, memory));
+                                SimulatedCore.real(withoutConsensus(config), firstId, memory));
         assertThat(caught.kind()).isEqualTo(SimulationResult.Kind.SAFETY);
         assertThat(caught.detail()).contains("votes; the other nodes reach the backend");
     }
@@ -51,7 +51,7 @@ final class DatabaseMutantsTest {
         SimulationResult caught =
                 firstFailure(
                         Profile.DATABASES_AND_LEADERS,
-                        Core.with(
+                        SimulatedCore.with(
                                 new SafetyRules() {
                                     @Override
                                     public boolean isNews(BookMark word, BookMark before) {
@@ -66,7 +66,7 @@ final class DatabaseMutantsTest {
         SimulationResult caught =
                 firstFailure(
                         Profile.DATABASES_AND_LEADERS,
-                        Core.with(
+                        SimulatedCore.with(
                                 new SafetyRules() {
                                     @Override
                                     public boolean isNews(BookMark word, BookMark before) {
@@ -139,7 +139,7 @@ final class DatabaseMutantsTest {
 
     /// Takes every failover for done as soon as it is ordered.
     private static final class Forgetful extends MutantsTest.Faithful {
-        Forgetful(Core<Event, Effect, ClusterSnapshot> real) {
+        Forgetful(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 
@@ -161,7 +161,7 @@ final class DatabaseMutantsTest {
     private static final class Without extends MutantsTest.Faithful {
         private final Class<? extends Effect> kept;
 
-        Without(Core<Event, Effect, ClusterSnapshot> real, Class<? extends Effect> kept) {
+        Without(SimulatedCore<Event, Effect, ClusterSnapshot> real, Class<? extends Effect> kept) {
             super(real);
             this.kept = kept;
         }
@@ -174,7 +174,7 @@ final class DatabaseMutantsTest {
 
     /// Finishes what another began as if it were its own.
     private static final class Renaming extends MutantsTest.Faithful {
-        Renaming(Core<Event, Effect, ClusterSnapshot> real) {
+        Renaming(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 
@@ -197,7 +197,7 @@ final class DatabaseMutantsTest {
 
     /// Says everything about its role twice.
     private static final class Stuttering extends MutantsTest.Faithful {
-        Stuttering(Core<Event, Effect, ClusterSnapshot> real) {
+        Stuttering(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 

@@ -87,7 +87,7 @@ final class FencedPrimariesTest {
             SimulationResult result =
                     SilentRun.of(
                             SilentRun.three(Profile.FENCED_PRIMARIES, seed),
-                            Core.with(MUTANTS.get(name)));
+                            SimulatedCore.with(MUTANTS.get(name)));
             if (!result.ok()) {
                 assertThat(result.kind()).isEqualTo(SimulationResult.Kind.SAFETY);
                 return;

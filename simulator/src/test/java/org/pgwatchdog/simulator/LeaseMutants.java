@@ -46,8 +46,8 @@ final class LeaseMutants {
     }
 
     /// Every mutant by name.
-    static Map<String, Core.Maker> all() {
-        Map<String, Core.Maker> all = new LinkedHashMap<>();
+    static Map<String, SimulatedCore.Maker> all() {
+        Map<String, SimulatedCore.Maker> all = new LinkedHashMap<>();
         leases(all);
         answers(all);
         promises(all);
@@ -59,10 +59,10 @@ final class LeaseMutants {
         return all;
     }
 
-    private static void leases(Map<String, Core.Maker> all) {
+    private static void leases(Map<String, SimulatedCore.Maker> all) {
         all.put(
                 "one answer too few is a majority",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean isMajority(
@@ -73,7 +73,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "a leader is its own majority",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean isMajority(
@@ -83,7 +83,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "a leader relies on a promise for half as long again",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public Duration held(Duration promised) {
@@ -92,7 +92,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "clocks that differ are allowed for in the wrong direction",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public Duration held(Duration promised) {
@@ -102,7 +102,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "a lease begins with its answer",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public MonotonicTime leaseStart(
@@ -112,7 +112,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "the address is raised without a lease",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean mayRaise(QuorumStatus quorum, boolean leaseHeld) {
@@ -121,10 +121,10 @@ final class LeaseMutants {
                         }));
     }
 
-    private static void answers(Map<String, Core.Maker> all) {
+    private static void answers(Map<String, SimulatedCore.Maker> all) {
         all.put(
                 "any answer is a promise",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean isPromise(VoteRecord said, NodeId self, long term) {
@@ -133,7 +133,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "a promise to anybody counts",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean isPromise(VoteRecord said, NodeId self, long term) {
@@ -142,10 +142,10 @@ final class LeaseMutants {
                         }));
     }
 
-    private static void promises(Map<String, Core.Maker> all) {
+    private static void promises(Map<String, SimulatedCore.Maker> all) {
         all.put(
                 "a promise binds nobody",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean binds(MonotonicTime now, MonotonicTime boundUntil) {
@@ -154,7 +154,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "a promise binds for half its time",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public MonotonicTime boundUntil(
@@ -164,7 +164,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "whatever a leader says frees who promised",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean isReleased(long released, long term) {
@@ -173,7 +173,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "a release of an older term frees",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean isReleased(long released, long term) {
@@ -182,7 +182,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "lost votes do not matter",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public Duration abstention(Duration lease, Duration deadtime) {
@@ -191,7 +191,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "who has lost its votes supports the leader it hears, whoever may lead beside it",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean mayOweAnother(
@@ -201,7 +201,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "a promise ends with the process",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public Duration remembered(Duration promise) {
@@ -210,10 +210,10 @@ final class LeaseMutants {
                         }));
     }
 
-    private static void deaths(Map<String, Core.Maker> all) {
+    private static void deaths(Map<String, SimulatedCore.Maker> all) {
         all.put(
                 "silence proves death",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean provesDeath(boolean reachable, boolean refused) {
@@ -222,7 +222,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "a death frees though the address may have stayed",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean deathFrees(boolean lingers) {
@@ -231,10 +231,10 @@ final class LeaseMutants {
                         }));
     }
 
-    private static void votes(Map<String, Core.Maker> all) {
+    private static void votes(Map<String, SimulatedCore.Maker> all) {
         all.put(
                 "a vote for everyone",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean mayVote(VoteRecord record, long term, NodeId candidate) {
@@ -243,7 +243,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "two votes a term",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean mayVote(VoteRecord record, long term, NodeId candidate) {
@@ -252,7 +252,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "a promise to a leader of an older term",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean mayPromise(
@@ -262,7 +262,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "terms do not grow",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public long nextTerm(long known, long voted) {
@@ -271,7 +271,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "only the own votes make terms grow",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public long nextTerm(long known, long voted) {
@@ -280,7 +280,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "the leader of the lower term stays",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean givesWay(long ownTerm, long otherTerm) {
@@ -289,10 +289,10 @@ final class LeaseMutants {
                         }));
     }
 
-    private static void handOvers(Map<String, Core.Maker> all) {
+    private static void handOvers(Map<String, SimulatedCore.Maker> all) {
         all.put(
                 "a leader keeps the address for a successor that cannot have it beside another",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean mayOverlap(boolean local, boolean others) {
@@ -301,7 +301,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "whoever stands may take the address beside a leader that hands over",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean mayInherit(NodeId candidate, NodeId successor) {
@@ -310,7 +310,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "a leader that hands over keeps the address for as long as it takes",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public MonotonicTime keptUntil(
@@ -320,7 +320,7 @@ final class LeaseMutants {
                         }));
         all.put(
                 "a successor may lead as soon as it is named",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean handsOver(LeaseStanding said) {
@@ -329,10 +329,10 @@ final class LeaseMutants {
                         }));
     }
 
-    private static void restarts(Map<String, Core.Maker> all) {
+    private static void restarts(Map<String, SimulatedCore.Maker> all) {
         all.put(
                 "a leader leaves the address behind though nobody waits for it",
-                Core.with(
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean mayLeave(boolean promised) {
@@ -341,31 +341,31 @@ final class LeaseMutants {
                         }));
     }
 
-    private static void nodes(Map<String, Core.Maker> all) {
+    private static void nodes(Map<String, SimulatedCore.Maker> all) {
         all.put(
                 "a vote counts before it is stored",
-                (config, id, memory) -> new Hasty(Core.real(config, id, memory)));
+                (config, id, memory) -> new Hasty(SimulatedCore.real(config, id, memory)));
         all.put(
                 "votes are forgotten by the next process",
                 (config, id, _) ->
-                        Core.real(config, id, new VoterMemory.Remembered(VoteRecord.NONE)));
+                        SimulatedCore.real(config, id, new VoterMemory.Remembered(VoteRecord.NONE)));
         all.put(
                 "nobody is told that the address may stay behind",
-                (config, id, memory) -> new Silent(Core.real(config, id, memory)));
+                (config, id, memory) -> new Silent(SimulatedCore.real(config, id, memory)));
         all.put(
                 "the kernel is never told that a lease ends",
-                (config, id, memory) -> new Endless(Core.real(config, id, memory)));
+                (config, id, memory) -> new Endless(SimulatedCore.real(config, id, memory)));
         all.put(
                 "one clock loses half the time",
                 (config, id, memory) -> {
-                    Core<Event, Effect, ClusterSnapshot> real = Core.real(config, id, memory);
+                    SimulatedCore<Event, Effect, ClusterSnapshot> real = SimulatedCore.real(config, id, memory);
                     return config.localId().value() == 0 ? new Sleepy(real) : real;
                 });
     }
 
     /// Says that its votes are on disk when they are not.
     private static final class Hasty extends MutantsTest.Faithful {
-        Hasty(Core<Event, Effect, ClusterSnapshot> real) {
+        Hasty(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 
@@ -384,7 +384,7 @@ final class LeaseMutants {
 
     /// Does not hear that the address may stay behind, and so tells nobody.
     private static final class Silent extends MutantsTest.Faithful {
-        Silent(Core<Event, Effect, ClusterSnapshot> real) {
+        Silent(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 
@@ -396,7 +396,7 @@ final class LeaseMutants {
 
     /// Lets the address stay for ever, and never drops it itself when the lease is over.
     private static final class Endless extends MutantsTest.Faithful {
-        Endless(Core<Event, Effect, ClusterSnapshot> real) {
+        Endless(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 
@@ -416,7 +416,7 @@ final class LeaseMutants {
     private static final class Sleepy extends MutantsTest.Faithful {
         private long origin = -1;
 
-        Sleepy(Core<Event, Effect, ClusterSnapshot> real) {
+        Sleepy(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 

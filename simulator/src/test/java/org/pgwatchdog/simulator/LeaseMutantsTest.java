@@ -24,7 +24,7 @@ final class LeaseMutantsTest {
                                                 .isTrue()));
     }
 
-    private static boolean isCaught(String name, Core.Maker mutant) {
+    private static boolean isCaught(String name, SimulatedCore.Maker mutant) {
         for (long seed = 0; seed < SEEDS_MAX; seed++) {
             SimulationOptions options =
                     SimulationOptions.of(

@@ -164,15 +164,15 @@ final class LegacyMutants {
 
     /// Behaves well; the mutants differ in one thing.
     private abstract static class Faithful
-            extends Core.Decorated<LegacyEvent, LegacyEffect, LegacySnapshot> {
-        Faithful(Core<LegacyEvent, LegacyEffect, LegacySnapshot> real) {
+            extends SimulatedCore.Decorated<LegacyEvent, LegacyEffect, LegacySnapshot> {
+        Faithful(SimulatedCore<LegacyEvent, LegacyEffect, LegacySnapshot> real) {
             super(real);
         }
     }
 
     /// Says that it has dropped the address when it has not.
     private static final class KeepsTheAddress extends Faithful {
-        KeepsTheAddress(Core<LegacyEvent, LegacyEffect, LegacySnapshot> real) {
+        KeepsTheAddress(SimulatedCore<LegacyEvent, LegacyEffect, LegacySnapshot> real) {
             super(real);
         }
 
@@ -216,7 +216,7 @@ final class LegacyMutants {
 
     /// Takes every change that it runs no commands for as made.
     private static final class Forgetful extends Faithful {
-        Forgetful(Core<LegacyEvent, LegacyEffect, LegacySnapshot> real) {
+        Forgetful(SimulatedCore<LegacyEvent, LegacyEffect, LegacySnapshot> real) {
             super(real);
         }
 

@@ -32,7 +32,7 @@ final class MutantsTest {
                 firstFailure(
                         Profile.MAJORITY_CUT,
                         (config, firstId, memory) ->
-                                Core.real(with(config, shrinking), firstId, memory));
+                                SimulatedCore.real(with(config, shrinking), firstId, memory));
         assertThat(caught.kind()).isEqualTo(SimulationResult.Kind.SAFETY);
         assertThat(caught.detail()).contains("the address");
     }
@@ -104,17 +104,17 @@ final class MutantsTest {
                 .matches("pgwatchdog simulate --nodes 3 --seed \\d+ --hours 0.05 --profile calm");
     }
 
-    static SimulationResult firstFailure(Profile profile, Core.Maker maker) {
+    static SimulationResult firstFailure(Profile profile, SimulatedCore.Maker maker) {
         return firstFailure(profile, SilentRun.SHORT, maker);
     }
 
     private static SimulationResult firstFailure(
-            Profile profile, Duration duration, Core.Maker maker) {
+            Profile profile, Duration duration, SimulatedCore.Maker maker) {
         return firstFailure(profile, duration, SEEDS_MAX, maker);
     }
 
     static SimulationResult firstFailure(
-            Profile profile, Duration duration, int seeds, Core.Maker maker) {
+            Profile profile, Duration duration, int seeds, SimulatedCore.Maker maker) {
         for (long seed = 0; seed < seeds; seed++) {
             SimulationOptions options =
                     SimulationOptions.of(
@@ -144,19 +144,19 @@ final class MutantsTest {
                 config.lease());
     }
 
-    static Core.Maker mutant(UnaryOperator<Core<Event, Effect, ClusterSnapshot>> breaking) {
-        return (config, firstId, memory) -> breaking.apply(Core.real(config, firstId, memory));
+    static SimulatedCore.Maker mutant(UnaryOperator<SimulatedCore<Event, Effect, ClusterSnapshot>> breaking) {
+        return (config, firstId, memory) -> breaking.apply(SimulatedCore.real(config, firstId, memory));
     }
 
     /// Behaves well; the mutants differ in one thing.
-    abstract static class Faithful extends Core.Decorated<Event, Effect, ClusterSnapshot> {
-        Faithful(Core<Event, Effect, ClusterSnapshot> real) {
+    abstract static class Faithful extends SimulatedCore.Decorated<Event, Effect, ClusterSnapshot> {
+        Faithful(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
     }
 
     private static final class KeepsTheAddress extends Faithful {
-        KeepsTheAddress(Core<Event, Effect, ClusterSnapshot> real) {
+        KeepsTheAddress(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 
@@ -175,7 +175,7 @@ final class MutantsTest {
     }
 
     private static final class Unbelieving extends Faithful {
-        Unbelieving(Core<Event, Effect, ClusterSnapshot> real) {
+        Unbelieving(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 
@@ -192,7 +192,7 @@ final class MutantsTest {
     private static final class Trespasser extends Faithful {
         private boolean done;
 
-        Trespasser(Core<Event, Effect, ClusterSnapshot> real) {
+        Trespasser(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 
@@ -208,7 +208,7 @@ final class MutantsTest {
     }
 
     private static final class Hermit extends Faithful {
-        Hermit(Core<Event, Effect, ClusterSnapshot> real) {
+        Hermit(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 
@@ -221,7 +221,7 @@ final class MutantsTest {
     }
 
     private static final class DeafToJoins extends Faithful {
-        DeafToJoins(Core<Event, Effect, ClusterSnapshot> real) {
+        DeafToJoins(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 
@@ -236,7 +236,7 @@ final class MutantsTest {
     }
 
     private static final class Immortal extends Faithful {
-        Immortal(Core<Event, Effect, ClusterSnapshot> real) {
+        Immortal(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 
@@ -247,7 +247,7 @@ final class MutantsTest {
     }
 
     private static final class WrongIds extends Faithful {
-        WrongIds(Core<Event, Effect, ClusterSnapshot> real) {
+        WrongIds(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 
@@ -266,7 +266,7 @@ final class MutantsTest {
     private static final class Restless extends Faithful {
         private MonotonicTime last = MonotonicTime.ZERO;
 
-        Restless(Core<Event, Effect, ClusterSnapshot> real) {
+        Restless(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 
@@ -283,7 +283,7 @@ final class MutantsTest {
     }
 
     private static final class Thrower extends Faithful {
-        Thrower(Core<Event, Effect, ClusterSnapshot> real) {
+        Thrower(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 

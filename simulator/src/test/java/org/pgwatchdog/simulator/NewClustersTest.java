@@ -23,8 +23,8 @@ final class NewClustersTest {
 
     @Test
     void nodesThatWaitForPromisesNobodyHoldsAreCaught() {
-        Core.Maker cautious =
-                Core.with(
+        SimulatedCore.Maker cautious =
+                SimulatedCore.with(
                         new SafetyRules() {
                             @Override
                             public boolean mayOweAnother(

@@ -16,7 +16,7 @@ final class SilentRun {
         return new Simulation(options).run();
     }
 
-    static SimulationResult of(SimulationOptions options, Core.Maker coreMaker) {
+    static SimulationResult of(SimulationOptions options, SimulatedCore.Maker coreMaker) {
         return new Simulation(options, coreMaker, () -> 0).run();
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /// Connections must behave like TCP: ordered, late, stalled or broken, but never short of bytes.
 final class SimNetworkTest {
-    private final Timeline timeline = new Timeline();
+    private final VirtualScheduler timeline = new VirtualScheduler();
     private final List<SimHost> hosts = List.of(new SimHost(0), new SimHost(1));
     private final SimNetwork network =
             new SimNetwork(timeline, new Seed(7).derive("network"), hosts.size());
@@ -32,12 +32,12 @@ final class SimNetworkTest {
                         Optional.of(Duration.ZERO),
                         Optional.of(Profile.CALM));
         ClusterPlan plan = ClusterPlan.draw(options, new Seed(1));
-        Timeline elsewhere = new Timeline();
+        VirtualScheduler elsewhere = new VirtualScheduler();
         world =
                 new SimCluster(
                         plan,
                         new Seed(1),
-                        Core::real,
+                        SimulatedCore::real,
                         elsewhere,
                         new Trace(elsewhere, Optional.empty(), false));
         hosts.forEach(host ->

@@ -45,8 +45,8 @@ final class SuccessionTest {
                     new Simulation(
                                     SilentRun.three(Profile.TAKEOVERS, seed),
                                     (config, id, memory) -> {
-                                        Core<Event, Effect, ClusterSnapshot> real =
-                                                Core.real(config, id, memory);
+                                        SimulatedCore<Event, Effect, ClusterSnapshot> real =
+                                                SimulatedCore.real(config, id, memory);
                                         return released.test(config.localId().value())
                                                 ? new Ageless(real)
                                                 : real;
@@ -62,7 +62,7 @@ final class SuccessionTest {
 
     /// Neither says nor hears ages to the millisecond, as the first release.
     private static final class Ageless extends MutantsTest.Faithful {
-        Ageless(Core<Event, Effect, ClusterSnapshot> real) {
+        Ageless(SimulatedCore<Event, Effect, ClusterSnapshot> real) {
             super(real);
         }
 

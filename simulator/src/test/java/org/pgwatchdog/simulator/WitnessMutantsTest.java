@@ -26,7 +26,7 @@ final class WitnessMutantsTest {
             long firstSeed,
             Function<SimulationOptions, SimulationResult> run) {
         Mutant(String name, Profile profile, long firstSeed, SafetyRules rules) {
-            this(name, profile, firstSeed, options -> SilentRun.of(options, Core.with(rules)));
+            this(name, profile, firstSeed, options -> SilentRun.of(options, SimulatedCore.with(rules)));
         }
 
         boolean isCaughtBy(long seed) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
-import org.pgwatchdog.daemon.doctor.Examination;
+import org.pgwatchdog.daemon.doctor.DaemonChecks;
 import org.pgwatchdog.session.testing.FreePorts;
 
 /// A running service finds the tools, and makes the checks of `doctor` with them.
@@ -29,7 +29,7 @@ final class DoctorDaemonTest {
         Path file = configuration();
         try (StartedDaemons daemons = new StartedDaemons()) {
             daemons.start(file, OptionalInt.of(0), directory);
-            ControlAnswer answer = examine(Examination.absolute(List.of(file)));
+            ControlAnswer answer = examine(DaemonChecks.absolute(List.of(file)));
             assertThat(answer.done()).as(answer.text()).isTrue();
             assertThat(answer.data().toString())
                     .contains("\"own-ports\"", "the running daemon has");
@@ -56,7 +56,7 @@ final class DoctorDaemonTest {
                         StandardOpenOption.APPEND);
         var doctor =
                 new ControlRequest.Doctor(
-                        Examination.absolute(List.of(file)), false, Duration.ofMillis(50));
+                        DaemonChecks.absolute(List.of(file)), false, Duration.ofMillis(50));
         try (StartedDaemons daemons = new StartedDaemons()) {
             daemons.start(file, OptionalInt.of(0), directory);
             String findings = "";

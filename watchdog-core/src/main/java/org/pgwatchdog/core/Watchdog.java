@@ -1,7 +1,7 @@
 package org.pgwatchdog.core;
 
 import java.util.List;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.machine.Machine;
@@ -14,7 +14,7 @@ import org.pgwatchdog.core.rules.SafetyRules;
 /// The core of one node. Deterministic; not thread-safe; does no I/O. The first event must be
 /// [Event.Started] or [Event.Resumed].
 public final class Watchdog implements StepwiseCore<Event, Effect> {
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final Machine machine;
 
     /// Creates a node that has not started yet.
@@ -36,7 +36,7 @@ public final class Watchdog implements StepwiseCore<Event, Effect> {
     /// Creates a node with other safety rules, for the simulator: its checkers must notice each broken rule.
     public Watchdog(
             WatchdogConfig config, int firstCommandId, VoterMemory memory, SafetyRules rules) {
-        cluster = new Cluster(config, firstCommandId, rules);
+        cluster = new ClusterState(config, firstCommandId, rules);
         machine = new Machine(cluster, memory);
     }
 

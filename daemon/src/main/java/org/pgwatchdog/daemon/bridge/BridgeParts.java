@@ -165,7 +165,7 @@ final class BridgeParts {
         return new FollowGuard(
                 new ShellHooks(new HookRunner(new CommandRunner()), bridge),
                 () -> FollowScript.deletesUnasked(bridge.commands().followPrimary()).isPresent(),
-                new NewPrimaries(bridge.backends(), this::isSynchronous),
+                new PrimaryLivenessProbe(bridge.backends(), this::isSynchronous),
                 FollowGuard.PROBATION);
     }
 

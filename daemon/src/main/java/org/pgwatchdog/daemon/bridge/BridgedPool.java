@@ -47,7 +47,7 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
     /// How long clients wait for the successor of a dead primary, instead of being refused.
     private static final Duration FAILOVER_HOLD = Duration.ofSeconds(2);
 
-    private final BackendLedger ledger = new BackendLedger(InstantSource.system());
+    private final BackendStatusCache ledger = new BackendStatusCache(InstantSource.system());
     private final PoolAccess pool;
     private final ClientHold clients;
     private final PoolBridge bridge;
@@ -88,7 +88,7 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
         this.pool = parts.pool(clients);
         this.looks = parts.reachesPool();
         this.databases =
-                new DatabaseDriver(settings, secrets, ledger, new BackendDoubts(node.notices()));
+                new DatabaseDriver(settings, secrets, ledger, new BackendWarnings(node.notices()));
         this.bridge =
                 new PoolBridge(
                         parts.engine(),
@@ -222,7 +222,7 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
                 .orElseGet(OptionalLong::empty);
     }
 
-    public BackendLedger ledger() {
+    public BackendStatusCache ledger() {
         return ledger;
     }
 

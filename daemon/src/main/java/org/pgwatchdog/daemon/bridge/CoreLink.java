@@ -10,7 +10,7 @@ import org.pgwatchdog.core.model.DatabaseEventId;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 
 /// Connects the bridge to this node's core.
-record CoreLink(BridgedPool.Node node, BackendLedger ledger) implements ClusterLink {
+record CoreLink(BridgedPool.Node node, BackendStatusCache ledger) implements ClusterLink {
     /// The client number of the bridge in requests to the core. The reply is ignored.
     private static final long NO_CLIENT = -1;
 

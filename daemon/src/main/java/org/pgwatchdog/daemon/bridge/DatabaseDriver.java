@@ -56,8 +56,8 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
     private final BackendProbe secondProbe = new BackendProbe();
 
     private final RoleSurvey survey;
-    private final BackendLedger ledger;
-    private final BackendDoubts doubts;
+    private final BackendStatusCache ledger;
+    private final BackendWarnings doubts;
     private final ReplicationCheck.Settings replication;
     private final Map<Integer, BackendHealth> health = new ConcurrentHashMap<>();
     private final Map<Integer, BackendReplication> followers = new ConcurrentHashMap<>();
@@ -74,8 +74,8 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
     DatabaseDriver(
             WatchdogSettings settings,
             Secrets secrets,
-            BackendLedger ledger,
-            BackendDoubts doubts) {
+            BackendStatusCache ledger,
+            BackendWarnings doubts) {
         this.doubts = doubts;
         BridgeSettings bridge = settings.bridge();
         this.managed = bridge.mode() == BridgeSettings.Mode.MANAGED;

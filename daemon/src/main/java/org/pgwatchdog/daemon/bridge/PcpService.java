@@ -27,7 +27,7 @@ import org.pgwatchdog.wire.pcp.PcpNode;
 record PcpService(
         BridgeSettings settings,
         PoolBridge bridge,
-        BackendLedger ledger,
+        BackendStatusCache ledger,
         DatabaseDriver databases,
         PoolNodes pool,
         Supplier<CompletableFuture<ClusterSnapshot>> core)

@@ -33,7 +33,7 @@ public final class HostWatch implements AutoCloseable {
     private static final String CODE = "HOST_ENDING";
 
     private final Announcements announcements;
-    private final Departure departure;
+    private final HostTerminationPolicy departure;
     private final Node node;
     private final long origin = System.nanoTime();
     private @Nullable Duration lastFull;
@@ -55,14 +55,14 @@ public final class HostWatch implements AutoCloseable {
             Supplier<CompletableFuture<ClusterSnapshot>> cluster,
             BooleanSupplier holdsVip,
             Function<String, CompletionStage<ControlAnswer>> handOver,
-            StandingAside standingAside,
+            LeaderEligibility standingAside,
             boolean canStandAside,
             NoticeLog notices) {}
 
     /// Creates the watch without starting it.
     public HostWatch(InstanceMetadata metadata, Node node) {
         this.announcements = new Announcements(metadata);
-        this.departure = new Departure(node.canStandAside());
+        this.departure = new HostTerminationPolicy(node.canStandAside());
         this.node = node;
     }
 
@@ -133,12 +133,12 @@ public final class HostWatch implements AutoCloseable {
                             + " minutes before");
             return;
         }
-        Optional<Departure.Place> place =
-                CoreAnswers.await(node.cluster().get()).map(Departure.Place::of);
+        Optional<HostTerminationPolicy.Place> place =
+                CoreAnswers.await(node.cluster().get()).map(HostTerminationPolicy.Place::of);
         if (place.isEmpty()) {
             return;
         }
-        Departure.Step step = departure.next(now(), notice, place.get());
+        HostTerminationPolicy.Step step = departure.next(now(), notice, place.get());
         String consequence =
                 switch (place.get()) {
                     case LEADS -> step.handOver() ? "; handing leadership over" : "";

@@ -11,6 +11,7 @@ final class FlightNames {
             Map.ofEntries(
                     Map.entry("cluster.Abstention", "cluster.StartupVoteDelay"),
                     Map.entry("cluster.BelatedPromise", "cluster.DeferredVotes$BeaconReply"),
+                    Map.entry("cluster.Cluster", "cluster.ClusterState"),
                     Map.entry("cluster.Courier", "cluster.PeerSender"),
                     Map.entry("cluster.DatabaseEvents", "cluster.PendingFailovers"),
                     Map.entry("cluster.DeferredBeaconReply", "cluster.DeferredVotes$BeaconReply"),
@@ -19,6 +20,7 @@ final class FlightNames {
                     Map.entry("cluster.Presence", "cluster.PeerLiveness"),
                     Map.entry("cluster.Requester", "cluster.ForwardedRequests$Requester"),
                     Map.entry("cluster.SelfPortrait", "cluster.LocalNodeInfo"),
+                    Map.entry("cluster.Succession", "cluster.TakeoverOrder"),
                     Map.entry("cluster.Voter$Owed", "cluster.Voter$UnsentReply"),
                     Map.entry("legacy.Asks", "legacy.Exchanges"),
                     Map.entry("legacy.Farewell", "legacy.ShutdownNotice"),
@@ -39,10 +41,10 @@ final class FlightNames {
     /// The earlier names of fields, by class and name of today.
     private static final Map<String, String> FIELDS =
             Map.ofEntries(
-                    Map.entry("Cluster.sender", "courier"),
-                    Map.entry("Cluster.pendingFailovers", "events"),
-                    Map.entry("Cluster.liveness", "presence"),
-                    Map.entry("Cluster.localInfo", "portrait"),
+                    Map.entry("ClusterState.sender", "courier"),
+                    Map.entry("ClusterState.pendingFailovers", "events"),
+                    Map.entry("ClusterState.liveness", "presence"),
+                    Map.entry("ClusterState.localInfo", "portrait"),
                     Map.entry("PendingFailovers.begunBeforeFreeze", "sleptThrough"),
                     Map.entry("Escalation.betweenAttempts", "resting"),
                     Map.entry("Lease.resigned", "resting"),

@@ -6,7 +6,7 @@ import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.daemon.status.DelegateIps;
-import org.pgwatchdog.daemon.status.Trouble;
+import org.pgwatchdog.daemon.status.ClusterProblem;
 
 /// Reports once when the nodes announce different `delegate_ip`s, again when the differences change, and once when all
 /// agree. A difference must be seen twice in a row, because nodes are restarted one after the other. It only reports.
@@ -17,8 +17,8 @@ final class DelegateIpWatch implements AutoCloseable {
     private final WatchedNode node;
     private final PeriodicWatch watch =
             new PeriodicWatch("delegate-ip-watch", this::ask, DELEGATE_IP_PERIOD);
-    private Optional<Trouble> seen = Optional.empty();
-    private Optional<Trouble> told = Optional.empty();
+    private Optional<ClusterProblem> seen = Optional.empty();
+    private Optional<ClusterProblem> told = Optional.empty();
 
     DelegateIpWatch(WatchedNode node) {
         this.node = node;
@@ -34,7 +34,7 @@ final class DelegateIpWatch implements AutoCloseable {
 
     /// Compares the addresses once.
     void look(ClusterSnapshot cluster) {
-        Optional<Trouble> now = DelegateIps.disagreement(cluster);
+        Optional<ClusterProblem> now = DelegateIps.disagreement(cluster);
         boolean confirmed = now.equals(seen);
         seen = now;
         if (!confirmed || now.equals(told)) {

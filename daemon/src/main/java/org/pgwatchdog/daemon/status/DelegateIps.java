@@ -18,7 +18,7 @@ public final class DelegateIps {
 
     /// The different addresses with their nodes, the most common one first, and the remedy. Empty if all nodes agree.
     /// Inactive nodes are ignored.
-    public static Optional<Trouble> disagreement(ClusterSnapshot cluster) {
+    public static Optional<ClusterProblem> disagreement(ClusterSnapshot cluster) {
         Map<String, List<NodeSnapshot>> byAddress =
                 cluster.nodes().stream()
                         .filter(node ->
@@ -37,7 +37,7 @@ public final class DelegateIps {
                         .map(same -> nameOf(same.getKey()) + " on " + nodes(same.getValue()))
                         .collect(Collectors.joining(", "));
         return Optional.of(
-                new Trouble(
+                new ClusterProblem(
                         "delegate_ip is not the same on all nodes: " + named,
                         "correct the pgpool.conf that is wrong and restart the watchdog there"));
     }

@@ -47,7 +47,7 @@ public final class MetricsText {
     public static String of(
             MetricsFormat format,
             StatusDocument status,
-            Figures figures,
+            ProcessCounters figures,
             long takeovers,
             int backlog,
             boolean stateKept,
@@ -295,7 +295,7 @@ public final class MetricsText {
         last.acquire().ifPresent(time -> sample(label("phase", "acquire"), seconds(time)));
     }
 
-    private void counters(Figures figures, long takeovers) {
+    private void counters(ProcessCounters figures, long takeovers) {
         counter("core_steps", "Number of processing steps executed by the core.", figures.steps());
         counter(
                 "packets_received",

@@ -25,13 +25,13 @@ final class ReleaseTroubles {
     /// The problem of this node; empty if none is known.
     ///
     /// @param all the nodes of the cluster
-    static Optional<Trouble> of(NodeSnapshot node, List<NodeSnapshot> all) {
+    static Optional<ClusterProblem> of(NodeSnapshot node, List<NodeSnapshot> all) {
         return node.kind() == NodeSnapshot.Kind.NATIVE
                 ? endedByNewer(node, all).or(() -> deaf(node))
                 : Optional.empty();
     }
 
-    private static Optional<Trouble> endedByNewer(NodeSnapshot node, List<NodeSnapshot> all) {
+    private static Optional<ClusterProblem> endedByNewer(NodeSnapshot node, List<NodeSnapshot> all) {
         String newer =
                 all.stream()
                         .filter(other -> other.kind() == NodeSnapshot.Kind.NATIVE)
@@ -42,7 +42,7 @@ final class ReleaseTroubles {
         return newer.isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        new Trouble(
+                        new ClusterProblem(
                                 "the native watchdog of node "
                                         + newer
                                         + " ends this pgpool, which is of "
@@ -53,10 +53,10 @@ final class ReleaseTroubles {
                                         + " (docs/upgrade.md)"));
     }
 
-    private static Optional<Trouble> deaf(NodeSnapshot node) {
+    private static Optional<ClusterProblem> deaf(NodeSnapshot node) {
         return DEAF.matcher(node.version()).matches()
                 ? Optional.of(
-                        new Trouble(
+                        new ClusterProblem(
                                 "the native watchdog of "
                                         + node.version()
                                         + " receives no heartbeats from other hosts, so it does not notice a"

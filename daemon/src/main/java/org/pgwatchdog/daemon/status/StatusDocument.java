@@ -146,7 +146,7 @@ public record StatusDocument(
     }
 
     private JsonOut vipJson() {
-        Optional<Trouble> disagreement = DelegateIps.disagreement(cluster);
+        Optional<ClusterProblem> disagreement = DelegateIps.disagreement(cluster);
         return new JsonOut()
                 .putOrNull("address", vip.address())
                 .put("method", vip.method())
@@ -155,8 +155,8 @@ public record StatusDocument(
                 .put("escalated", cluster.escalated())
                 .put("phase", cluster.vip().name().toLowerCase(Locale.ROOT))
                 .put("lastError", vip.lastError())
-                .put("disagreement", disagreement.map(Trouble::cause))
-                .put("disagreementRemedy", disagreement.map(Trouble::remedy))
+                .put("disagreement", disagreement.map(ClusterProblem::cause))
+                .put("disagreementRemedy", disagreement.map(ClusterProblem::remedy))
                 .put("reachable", vip.reach().vip().map(ReachReport.Vip::toJson))
                 .put("monitors", vip.monitors().stream().map(MonitorReport::toJson).toList())
                 .put("readiness", vip.readiness().stream().map(ReadinessReport::toJson).toList())
@@ -165,7 +165,7 @@ public record StatusDocument(
     }
 
     private JsonOut nodeJson(NodeSnapshot node) {
-        Optional<Trouble> release = ReleaseTroubles.of(node, cluster.nodes());
+        Optional<ClusterProblem> release = ReleaseTroubles.of(node, cluster.nodes());
         return new JsonOut()
                 .put("id", node.id().value())
                 .put("name", node.name())
@@ -188,8 +188,8 @@ public record StatusDocument(
                 .put("vipReachable", vipReachOf(node).map(ReachReport.Peer::toJson))
                 .put("kind", node.kind().label())
                 .putOrNull("version", node.version())
-                .put("releaseTrouble", release.map(Trouble::cause))
-                .put("releaseTroubleRemedy", release.map(Trouble::remedy))
+                .put("releaseTrouble", release.map(ClusterProblem::cause))
+                .put("releaseTroubleRemedy", release.map(ClusterProblem::remedy))
                 .putIfPresent(
                         "legacyStatus",
                         cluster.legacy().map(_ -> LegacyText.statusOf(node.state())));

@@ -53,7 +53,7 @@ class HostWatchTest {
                                 return CompletableFuture.completedFuture(
                                         ControlAnswer.failed("a backend fails over"));
                             },
-                            new StandingAside(events::add),
+                            new LeaderEligibility(events::add),
                             true,
                             new NoticeLog(history)));
 

@@ -13,7 +13,7 @@ class DelegateIpsTest {
                         DelegateIps.disagreement(
                                 Samples.withDelegateIps("10.0.0.5", "10.0.0.6", "10.0.0.6")))
                 .contains(
-                        new Trouble(
+                        new ClusterProblem(
                                 "delegate_ip is not the same on all nodes: 10.0.0.6 on nodes 1, 2, 10.0.0.5 on"
                                         + " node 0",
                                 "correct the pgpool.conf that is wrong and restart the watchdog there"));

@@ -207,7 +207,7 @@ class StatusDocumentTest {
         return MetricsText.of(
                 format,
                 document,
-                new Figures(),
+                new ProcessCounters(),
                 3,
                 2,
                 true,

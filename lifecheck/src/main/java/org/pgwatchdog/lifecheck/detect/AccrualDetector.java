@@ -70,7 +70,7 @@ public final class AccrualDetector {
     public void forget(NodeId peer) {
         Pulse pulse = pulses.get(peer);
         if (pulse != null) {
-            pulse.rhythm = new Rhythm(keepalive);
+            pulse.rhythm = new HeartbeatIntervalStats(keepalive);
             pulse.following = false;
             pulse.calmSince = MonotonicTime.NEVER;
         }
@@ -130,7 +130,7 @@ public final class AccrualDetector {
 
     /// The state of one peer.
     private final class Pulse {
-        private Rhythm rhythm = new Rhythm(keepalive);
+        private HeartbeatIntervalStats rhythm = new HeartbeatIntervalStats(keepalive);
         private boolean heard;
 
         /// Whether the interval since the last heartbeat may be learnt.

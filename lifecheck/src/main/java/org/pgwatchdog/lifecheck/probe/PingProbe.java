@@ -112,7 +112,7 @@ public final class PingProbe {
         } catch (UnknownHostException e) {
             return new ProbeOutcome.Failed("unknown host");
         } catch (IOException e) {
-            return OwnShortage.judged(e);
+            return LocalResourceError.judged(e);
         }
     }
 

@@ -29,11 +29,11 @@ public final class TargetProbe {
         try (Socket _ = ServerAddresses.connect(host, port, limit)) {
             return new ProbeOutcome.Answered();
         } catch (ServerAddresses.Unreached e) {
-            return OwnShortage.judged(e.failure());
+            return LocalResourceError.judged(e.failure());
         } catch (UnknownHostException _) {
             return new ProbeOutcome.Failed("unknown host");
         } catch (IOException e) {
-            return OwnShortage.judged(e);
+            return LocalResourceError.judged(e);
         }
     }
 }

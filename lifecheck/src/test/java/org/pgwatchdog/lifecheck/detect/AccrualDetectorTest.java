@@ -150,7 +150,7 @@ class AccrualDetectorTest {
 
     @Test
     void nobodyIsSuspectedAfterFewHeartbeats() {
-        usual.beats(ONE, 0, 2_000L * (Rhythm.INTERVALS_MIN - 1), 2_000);
+        usual.beats(ONE, 0, 2_000L * (HeartbeatIntervalStats.INTERVALS_MIN - 1), 2_000);
         usual.runTo(HOUR);
         assertThat(usual.changes).isEmpty();
         assertThat(usual.of(ONE).phi()).isZero();

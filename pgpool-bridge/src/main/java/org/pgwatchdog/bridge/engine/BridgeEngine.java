@@ -17,14 +17,14 @@ import org.pgwatchdog.core.model.PoolRole;
 public final class BridgeEngine {
     private final EngineState state;
     private final WaitingCallers callers;
-    private final Blackout blackout;
+    private final AllBackendsUnreachable blackout;
     private final AttachChecks checks;
     private final DesiredChanges desiredChanges;
     private final OwnChanges own;
     private final ChangeSources sources;
     private final PoolReconciler reconciler;
     private final FollowPrimary follow;
-    private final Execution execution;
+    private final FailoverExecutor execution;
     private final QuarantineWatch quarantine;
     private final SecondPrimary second;
     private final PrimaryWatch primary;
@@ -48,7 +48,7 @@ public final class BridgeEngine {
     private BridgeEngine(EngineSettings settings, boolean managedReplication) {
         state = new EngineState(settings, managedReplication);
         callers = new WaitingCallers(state);
-        blackout = new Blackout(state);
+        blackout = new AllBackendsUnreachable(state);
         checks = new AttachChecks(state);
         desiredChanges = new DesiredChanges(state, callers, blackout, checks);
         own = new OwnChanges();
@@ -56,7 +56,7 @@ public final class BridgeEngine {
         reconciler = new PoolReconciler(state, desiredChanges, sources, own, blackout);
         follow = new FollowPrimary(state, reconciler::lagsBehind, this::failsOver);
         second = new SecondPrimary(state);
-        execution = new Execution(state, follow, second, checks);
+        execution = new FailoverExecutor(state, follow, second, checks);
         quarantine = new QuarantineWatch(state);
         primary = new PrimaryWatch(state, execution, second);
         detachedPrimary =

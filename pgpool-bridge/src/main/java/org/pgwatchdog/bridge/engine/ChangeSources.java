@@ -18,7 +18,7 @@ final class ChangeSources {
     private final DesiredChanges desiredChanges;
     private final WaitingCallers callers;
     private final OwnChanges own;
-    private final Blackout blackout;
+    private final AllBackendsUnreachable blackout;
 
     /// When standbys were quarantined because their host is silent.
     private final Map<Integer, MonotonicTime> silentSince = new TreeMap<>();
@@ -36,7 +36,7 @@ final class ChangeSources {
             DesiredChanges desiredChanges,
             WaitingCallers callers,
             OwnChanges own,
-            Blackout blackout) {
+            AllBackendsUnreachable blackout) {
         this.own = own;
         this.blackout = blackout;
         this.state = state;
@@ -255,7 +255,7 @@ final class ChangeSources {
         }
     }
 
-    /// Votes again on all quarantined backends (flag UPDATE; protocol v4, 12.4), except those that [Blackout]
+    /// Votes again on all quarantined backends (flag UPDATE; protocol v4, 12.4), except those that [AllBackendsUnreachable]
     /// postpones.
     void resubmit() {
         for (int backend : state.backends().quarantined()) {

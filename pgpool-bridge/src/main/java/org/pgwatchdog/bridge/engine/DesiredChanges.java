@@ -18,12 +18,12 @@ import org.pgwatchdog.core.model.PoolRole;
 final class DesiredChanges {
     private final EngineState state;
     private final WaitingCallers callers;
-    private final Blackout blackout;
+    private final AllBackendsUnreachable blackout;
     private final AttachChecks checks;
     private final List<DesiredChange> desiredChanges = new ArrayList<>();
 
     DesiredChanges(
-            EngineState state, WaitingCallers callers, Blackout blackout, AttachChecks checks) {
+            EngineState state, WaitingCallers callers, AllBackendsUnreachable blackout, AttachChecks checks) {
         this.checks = checks;
         this.state = state;
         this.callers = callers;

@@ -9,7 +9,7 @@ import org.pgwatchdog.core.model.MonotonicTime;
 /// primary if all attached standbys follow it. Natives serve no writes until somebody attaches it.
 final class DetachedPrimary {
     private final EngineState state;
-    private final Execution execution;
+    private final FailoverExecutor execution;
     private final PrimaryWatch watch;
     private final IntPredicate poolServes;
     private long token = -1;
@@ -17,7 +17,7 @@ final class DetachedPrimary {
 
     /// @param poolServes whether the local pool has a backend attached
     DetachedPrimary(
-            EngineState state, Execution execution, PrimaryWatch watch, IntPredicate poolServes) {
+            EngineState state, FailoverExecutor execution, PrimaryWatch watch, IntPredicate poolServes) {
         this.poolServes = poolServes;
         this.state = state;
         this.execution = execution;

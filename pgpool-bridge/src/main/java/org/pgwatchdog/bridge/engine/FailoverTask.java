@@ -12,7 +12,7 @@ import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.MonotonicTime;
 
-/// The failover that [Execution] is carrying out.
+/// The failover that [FailoverExecutor] is carrying out.
 final class FailoverTask {
     enum Step {
         /// Finds out whether the previous leader's command has taken effect already.

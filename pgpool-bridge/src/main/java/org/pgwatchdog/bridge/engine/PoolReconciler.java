@@ -30,7 +30,7 @@ final class PoolReconciler {
     private final DesiredChanges desiredChanges;
     private final ChangeSources sources;
     private final OwnChanges own;
-    private final Blackout blackout;
+    private final AllBackendsUnreachable blackout;
     private final AssumedPrimary assumed = new AssumedPrimary();
     private final StuckPool stuck;
     private final Map<String, MonotonicTime> resting = new TreeMap<>();
@@ -57,7 +57,7 @@ final class PoolReconciler {
             DesiredChanges desiredChanges,
             ChangeSources sources,
             OwnChanges own,
-            Blackout blackout) {
+            AllBackendsUnreachable blackout) {
         this.own = own;
         this.blackout = blackout;
         this.state = state;

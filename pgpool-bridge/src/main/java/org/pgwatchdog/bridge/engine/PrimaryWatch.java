@@ -15,7 +15,7 @@ import org.pgwatchdog.core.model.MonotonicTime;
 /// repmgr) moves the role too fast for a health check to notice. Natives never notice.
 final class PrimaryWatch {
     private final EngineState state;
-    private final Execution execution;
+    private final FailoverExecutor execution;
     private final SecondPrimary second;
     private long token = -1;
     private MonotonicTime due = MonotonicTime.NEVER;
@@ -29,7 +29,7 @@ final class PrimaryWatch {
     private MonotonicTime silentUntil = MonotonicTime.ZERO;
     private long followedToken = -1;
 
-    PrimaryWatch(EngineState state, Execution execution, SecondPrimary second) {
+    PrimaryWatch(EngineState state, FailoverExecutor execution, SecondPrimary second) {
         this.state = state;
         this.execution = execution;
         this.second = second;

@@ -20,7 +20,7 @@ import org.pgwatchdog.core.model.MonotonicTime;
 /// With managed replication it does nothing, because the keeper of each standby makes these decisions.
 final class StandbyWatch {
     private final EngineState state;
-    private final Execution execution;
+    private final FailoverExecutor execution;
     private final FollowPrimary follow;
 
     /// Those that were detached when the cluster began.
@@ -42,7 +42,7 @@ final class StandbyWatch {
     private MonotonicTime due = MonotonicTime.NEVER;
     private long token = -1;
 
-    StandbyWatch(EngineState state, Execution execution, FollowPrimary follow) {
+    StandbyWatch(EngineState state, FailoverExecutor execution, FollowPrimary follow) {
         this.state = state;
         this.execution = execution;
         this.follow = follow;

@@ -13,7 +13,7 @@ import org.pgwatchdog.core.model.MonotonicTime;
 /// must be seen so twice. One that follows already is only attached.
 final class WaitingStandbys {
     private final EngineState state;
-    private final Execution execution;
+    private final FailoverExecutor execution;
     private final FollowPrimary follow;
 
     /// Those that were detached when the primary changed, and for which this node has run no command.
@@ -29,7 +29,7 @@ final class WaitingStandbys {
     private MonotonicTime due = MonotonicTime.NEVER;
     private long token = -1;
 
-    WaitingStandbys(EngineState state, Execution execution, FollowPrimary follow) {
+    WaitingStandbys(EngineState state, FailoverExecutor execution, FollowPrimary follow) {
         this.state = state;
         this.execution = execution;
         this.follow = follow;

@@ -33,9 +33,9 @@ public final class BackendProbe implements AutoCloseable {
                     login,
                     limit,
                     (session, budget) ->
-                            new ProbeOutcome.Answered(Inquiry.role(session, budget.asTimeout())));
+                            new ProbeOutcome.Answered(RoleQueries.role(session, budget.asTimeout())));
         } catch (SessionException e) {
-            return Inquiry.failed(e);
+            return RoleQueries.failed(e);
         }
     }
 

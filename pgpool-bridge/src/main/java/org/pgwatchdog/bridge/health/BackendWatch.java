@@ -187,7 +187,7 @@ final class BackendWatch implements Runnable {
     /// A server that accepts no sessions temporarily counts as failed after [HealthLimits#PASSING_MAX].
     private ProbeOutcome judged(SessionException failure) {
         if (failure.kind() != FailureKind.PASSING) {
-            return Inquiry.failed(failure);
+            return RoleQueries.failed(failure);
         }
         if (passing.isEmpty()) {
             passing = Optional.of(new TimeLimit(HealthLimits.PASSING_MAX));
@@ -199,14 +199,14 @@ final class BackendWatch implements Runnable {
                                 + " minutes: "
                                 + failure.getMessage(),
                         false)
-                : Inquiry.failed(failure);
+                : RoleQueries.failed(failure);
     }
 
     /// A server that accepts the login and then closes the connection counts as healthy, as natively, where no query
     /// follows. The monitoring of the session notices its end and starts another check.
     private BackendRole role(PgSession opened, TimeLimit budget) throws SessionException {
         try {
-            return Inquiry.role(opened, budget.asTimeout());
+            return RoleQueries.role(opened, budget.asTimeout());
         } catch (SessionException e) {
             if (e.isTimeout()) {
                 throw e;

@@ -29,7 +29,7 @@ final class ProbeLines implements AutoCloseable {
     /// Logs in, sends the queries and logs out, within the limit in total; `connect_timeout` may end it earlier.
     ///
     /// @throws SessionException if the login or a query fails, or the time is over
-    <T> T ask(BackendTarget backend, Login login, Duration limit, Inquiry<T> inquiry)
+    <T> T ask(BackendTarget backend, Login login, Duration limit, RoleQueries<T> inquiry)
             throws SessionException {
         var limits = new LoginTarget.Limits(backend.times().connectTimeout(), limit);
         LoginTarget target = backend.loginAs(login, sessionName);

@@ -133,7 +133,7 @@ public final class RoleSurvey implements AutoCloseable {
         List<BackendSighting> seen = survey(all, limit);
         BackendSighting first = seen.get(all.indexOf(primary));
         return seen.subList(0, backends.size()).stream()
-                .map(one -> Kinship.of(one, first))
+                .map(one -> TimelineRelation.of(one, first))
                 .toList();
     }
 
@@ -182,13 +182,13 @@ public final class RoleSurvey implements AutoCloseable {
             return lines.ask(
                     backend, who, limit, (session, budget) -> sight(backend, session, budget));
         } catch (SessionException e) {
-            return BackendSighting.failed(backend.id(), Inquiry.failed(e));
+            return BackendSighting.failed(backend.id(), RoleQueries.failed(e));
         }
     }
 
     private static BackendSighting sight(BackendTarget backend, PgSession session, TimeLimit budget)
             throws SessionException {
-        BackendRole role = Inquiry.role(session, budget.asTimeout());
+        BackendRole role = RoleQueries.role(session, budget.asTimeout());
         int version = session.serverVersion();
         boolean recent = version == 0 || version >= VERSION_10;
         List<Follower> followers = new ArrayList<>();
@@ -205,9 +205,9 @@ public final class RoleSurvey implements AutoCloseable {
                                         ? "SELECT pg_current_wal_lsn(), pg_walfile_name(pg_current_wal_lsn())"
                                         : "SELECT pg_current_xlog_location(), pg_xlogfile_name(pg_current_xlog_location())",
                                 budget);
-                position = walPosition(Inquiry.cell(written, 0));
+                position = walPosition(RoleQueries.cell(written, 0));
                 received = position;
-                timeline = timelineOfFile(Inquiry.cell(written, 1));
+                timeline = timelineOfFile(RoleQueries.cell(written, 1));
                 String sync = version == 0 || version >= VERSION_9_2 ? "sync_state" : "''";
                 for (List<String> row :
                         rows(
@@ -233,7 +233,7 @@ public final class RoleSurvey implements AutoCloseable {
                                         ? "SELECT pg_last_wal_replay_lsn(), pg_last_wal_receive_lsn()"
                                         : "SELECT pg_last_xlog_replay_location(), pg_last_xlog_receive_location()",
                                 budget);
-                position = walPosition(Inquiry.cell(positions, 0));
+                position = walPosition(RoleQueries.cell(positions, 0));
                 received = furthest(positions);
                 if (version == 0 || version >= VERSION_9_6) {
                     List<List<String>> receivers =
@@ -258,13 +258,13 @@ public final class RoleSurvey implements AutoCloseable {
                     // may not see tells nothing.
                     String told =
                             receivers.isEmpty()
-                                    ? Inquiry.cell(
+                                    ? RoleQueries.cell(
                                             rows(
                                                     session,
                                                     "SELECT timeline_id FROM pg_control_checkpoint()",
                                                     budget),
                                             0)
-                                    : Inquiry.cell(receivers, 4);
+                                    : RoleQueries.cell(receivers, 4);
                     timeline = number(told, 10);
                 }
             }

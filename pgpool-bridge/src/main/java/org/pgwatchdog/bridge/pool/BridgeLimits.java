@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /// Limits of [PoolBridge].
 public final class BridgeLimits {
-    /// Shortest time between two logins at the local pgpool ([MixUpWatch]).
+    /// Shortest time between two logins at the local pgpool ([StaleBackendMapProbe]).
     public static final Duration LOGIN_INTERVAL = Duration.ofSeconds(5);
 
     /// Events waiting for the engine; more are dropped with an error in the log.

@@ -22,7 +22,7 @@ final class PoolWatch implements AutoCloseable {
     private final Duration interval;
     private final BlockingQueue<Boolean> calls = new LinkedBlockingQueue<>(1);
     private final Thread thread;
-    private final MixUpWatch mixUps;
+    private final StaleBackendMapProbe mixUps;
     private long alertUntil = System.nanoTime();
     private Optional<PoolView> latest = Optional.empty();
     private volatile boolean closed;
@@ -31,7 +31,7 @@ final class PoolWatch implements AutoCloseable {
         this.pool = pool;
         this.listener = listener;
         this.interval = interval;
-        this.mixUps = new MixUpWatch(pool, listener);
+        this.mixUps = new StaleBackendMapProbe(pool, listener);
         this.thread = Thread.ofPlatform().daemon().name("pool-watch").unstarted(this::run);
     }
 

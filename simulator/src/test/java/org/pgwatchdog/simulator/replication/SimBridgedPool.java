@@ -39,7 +39,7 @@ final class SimBridgedPool {
     private long wakeAt = Long.MAX_VALUE;
     private boolean failingOver;
 
-    /// What `BackendLedger` keeps.
+    /// What `BackendStatusCache` keeps.
     private Optional<BackendStatuses> statuses = Optional.empty();
 
     private List<Integer> quarantined = List.of();

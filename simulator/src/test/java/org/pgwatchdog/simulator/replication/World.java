@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.simulator.Prng;
-import org.pgwatchdog.simulator.Timeline;
+import org.pgwatchdog.simulator.VirtualScheduler;
 
 /// Databases and their daemons in virtual time, from one seed: calm, then faults, then time to heal. Times are milliseconds.
 final class World {
@@ -39,7 +39,7 @@ final class World {
     /// All that has happened, for the report of a failure.
     final List<String> story = new ArrayList<>();
 
-    final Timeline timeline = new Timeline();
+    final VirtualScheduler timeline = new VirtualScheduler();
     private final long[] servedAt;
     private String lastLine = "";
 

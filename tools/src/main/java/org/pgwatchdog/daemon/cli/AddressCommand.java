@@ -59,13 +59,13 @@ final class AddressCommand extends CommandGroup {
         AddressVirtualIp address() throws BadConfiguration {
             int slash = vip.indexOf('/');
             InetAddress address =
-                    Shape.ADDRESS.address("--vip", slash < 0 ? vip : vip.substring(0, slash));
+                    ArgumentFormats.ADDRESS.address("--vip", slash < 0 ? vip : vip.substring(0, slash));
             int bits = address.getAddress().length * 8;
             var settings =
                     new AddressVirtualIpSettings(
                             address,
                             slash < 0 ? bits : length(vip.substring(slash + 1), bits),
-                            Shape.DEVICE.check("--device", device));
+                            ArgumentFormats.DEVICE.check("--device", device));
             List<String> problems = settings.problems().stream().map(ConfigProblem::text).toList();
             if (!problems.isEmpty()) {
                 throw new BadConfiguration(problems);
@@ -82,7 +82,7 @@ final class AddressCommand extends CommandGroup {
             } catch (NumberFormatException _) {
                 // The exception below names the valid values.
             }
-            throw Shape.bad("--vip", vip, "IP or IP/LEN with LEN from 0 to " + bits);
+            throw ArgumentFormats.bad("--vip", vip, "IP or IP/LEN with LEN from 0 to " + bits);
         }
     }
 

@@ -125,7 +125,7 @@ final class AwsOptions {
 
     Duration timeout() throws BadConfiguration {
         if (timeout.signum() <= 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
-            throw Shape.bad("--timeout", timeout.toPlainString(), "0.001 to " + TIMEOUT_MAX + " s");
+            throw ArgumentFormats.bad("--timeout", timeout.toPlainString(), "0.001 to " + TIMEOUT_MAX + " s");
         }
         return Duration.ofMillis(Math.max(1, timeout.movePointRight(3).longValue()));
     }
@@ -163,11 +163,11 @@ final class AwsOptions {
         String where =
                 region == null
                         ? conf.map(AwsSettings::region).orElse("")
-                        : Shape.REGION.check("--region", region);
+                        : ArgumentFormats.REGION.check("--region", region);
         String role =
                 roleArn == null
                         ? conf.map(AwsSettings::roleArn).orElse("")
-                        : Shape.ROLE.check("--role-arn", roleArn);
+                        : ArgumentFormats.ROLE.check("--role-arn", roleArn);
         AwsSettings.Identity own = conf.map(AwsSettings::identity).orElse(AwsSettings.Identity.OWN);
         var identity =
                 new Identity(

@@ -47,7 +47,7 @@ final class AzCommand extends CommandGroup {
             String which =
                     zone == null
                             ? options.configured().map(AwsSettings::availabilityZone).orElse("")
-                            : Shape.AVAILABILITY_ZONE.check("--az", zone);
+                            : ArgumentFormats.AVAILABILITY_ZONE.check("--az", zone);
             return Step.of(steps -> steps.checkZone(which));
         }
     }

@@ -63,7 +63,7 @@ final class DnsCommand extends CommandGroup {
         Step step(AwsOptions options) throws BadConfiguration {
             Route53Settings settings = record.settings(options);
             if (waitSeconds < 0 || waitSeconds > WAIT_SECONDS_MAX) {
-                throw Shape.bad("--wait", "" + waitSeconds, "0 to " + WAIT_SECONDS_MAX);
+                throw ArgumentFormats.bad("--wait", "" + waitSeconds, "0 to " + WAIT_SECONDS_MAX);
             }
             Duration wait = Duration.ofSeconds(waitSeconds);
             return new Step("", wait, steps -> steps.upsertRecord(settings, wait));
@@ -135,7 +135,7 @@ final class DnsCommand extends CommandGroup {
             int colon = text.indexOf(':');
             boolean port = colon >= 0 && colon == text.lastIndexOf(':');
             InetAddress host =
-                    Shape.ADDRESS.address("--resolver", port ? text.substring(0, colon) : text);
+                    ArgumentFormats.ADDRESS.address("--resolver", port ? text.substring(0, colon) : text);
             try {
                 int number = port ? Integer.parseInt(text.substring(colon + 1)) : DNS_PORT;
                 if (number > 0 && number <= PORT_MAX) {
@@ -144,7 +144,7 @@ final class DnsCommand extends CommandGroup {
             } catch (NumberFormatException _) {
                 // The exception below names the valid values.
             }
-            throw Shape.bad("--resolver", text, "IP or IP:PORT");
+            throw ArgumentFormats.bad("--resolver", text, "IP or IP:PORT");
         }
     }
 }

@@ -17,8 +17,8 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.doctor.Doctor;
-import org.pgwatchdog.daemon.doctor.Examination;
-import org.pgwatchdog.daemon.doctor.Report;
+import org.pgwatchdog.daemon.doctor.DaemonChecks;
+import org.pgwatchdog.daemon.doctor.DoctorReport;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
 import org.pgwatchdog.daemon.doctor.host.NodeSubject;
@@ -79,7 +79,7 @@ final class DoctorCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         long start = System.nanoTime();
         WatchdogSettings settings = subject().settings();
-        Report report;
+        DoctorReport report;
         try (var _ = Terminal.waiting("checking")) {
             report = examine(settings);
         }
@@ -92,16 +92,16 @@ final class DoctorCommand implements Callable<Integer> {
 
     /// Runs the checks in the daemon, if one is running, because the commands of a failover run with its rights and
     /// view of the files. Otherwise runs them here.
-    private Report examine(WatchdogSettings settings)
+    private DoctorReport examine(WatchdogSettings settings)
             throws InterruptedException, IOException, BadConfiguration {
         LocalDaemon daemon = LocalDaemon.of(settings);
         var request =
-                new ControlRequest.Doctor(Examination.absolute(config.files()), fix, timeLeft());
+                new ControlRequest.Doctor(DaemonChecks.absolute(config.files()), fix, timeLeft());
         Supplier<CheckFinding> from;
         try {
             ControlAnswer answer = ControlClient.exchange(daemon.socket(), request);
             if (answer.done()) {
-                return Report.parse(answer.data().getAsJsonArray())
+                return DoctorReport.parse(answer.data().getAsJsonArray())
                         .after(
                                 CheckFinding.ok(
                                                 "checked by the running daemon, with its own rights and files")
@@ -120,15 +120,15 @@ final class DoctorCommand implements Callable<Integer> {
     }
 
     /// Root makes the checks as the service's user, because they run what the configuration and the data directory name.
-    private Report examineHere(WatchdogSettings settings)
+    private DoctorReport examineHere(WatchdogSettings settings)
             throws InterruptedException, IOException, BadConfiguration {
         List<ServiceUser.Unreadable> passfiles = config.closedPassfile(settings);
         List<ServiceUser.Unreadable> needed = config.closedToService();
-        Report report = new Report(List.of());
+        DoctorReport report = new DoctorReport(List.of());
         if (needed.isEmpty()) {
             config.leaveRoot();
             report =
-                    new Report(
+                    new DoctorReport(
                             new Doctor(subject(), InstantSource.system(), timeLeft()).examine(fix));
         }
         for (ServiceUser.Unreadable file : passfiles) {

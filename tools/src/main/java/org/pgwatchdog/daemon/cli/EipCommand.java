@@ -56,13 +56,13 @@ final class EipCommand extends CommandGroup {
                             .map(of -> of.eip().privateIp())
                             .filter(text -> !text.isEmpty());
             return new ElasticIpSettings(
-                    Shape.ALLOCATION.first(
+                    ArgumentFormats.ALLOCATION.first(
                             "--allocation",
                             Optional.ofNullable(allocation),
                             options.configured().map(of -> of.eip().allocationId())),
                     privateIp == null
                             ? configuredIp
-                            : Optional.of(Shape.IPV4.check("--private-ip", privateIp)));
+                            : Optional.of(ArgumentFormats.IPV4.check("--private-ip", privateIp)));
         }
     }
 

@@ -104,10 +104,10 @@ final class IamPolicyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (account != null) {
-            Shape.ACCOUNT.check("--account", account);
+            ArgumentFormats.ACCOUNT.check("--account", account);
         }
         if (region != null) {
-            Shape.REGION.check("--region", region);
+            ArgumentFormats.REGION.check("--region", region);
         }
         WatchdogSettings settings = config.settings();
         Optional<PolicyStatement> ofKey = ofWitnessKey(settings);
@@ -151,7 +151,7 @@ final class IamPolicyCommand implements Callable<Integer> {
             throw new BadConfiguration(
                     List.of("pgwatchdog: --witness-kms-key, but witness_store names no bucket"));
         }
-        return WitnessPolicy.ofKey(settings, Shape.KMS_KEY.check("--witness-kms-key", witnessKey));
+        return WitnessPolicy.ofKey(settings, ArgumentFormats.KMS_KEY.check("--witness-kms-key", witnessKey));
     }
 
     private List<PolicyStatement> statements(LeastPolicy policy) throws BadConfiguration {
@@ -199,7 +199,7 @@ final class IamPolicyCommand implements Callable<Integer> {
         Optional<String> text = settings.vip().delegateIp();
         return text.isEmpty()
                 ? Optional.empty()
-                : Optional.of(Shape.ADDRESS.address("delegate_ip", text.get()));
+                : Optional.of(ArgumentFormats.ADDRESS.address("delegate_ip", text.get()));
     }
 
     private Arns where(AwsSettings aws) {

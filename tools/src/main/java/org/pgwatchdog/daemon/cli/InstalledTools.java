@@ -4,7 +4,7 @@ import java.util.concurrent.Future;
 import org.pgwatchdog.daemon.Tools;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
-import org.pgwatchdog.daemon.doctor.Examination;
+import org.pgwatchdog.daemon.doctor.DaemonChecks;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 
 /// The way into this module. `META-INF/services` names it, so that [Tools#load] finds it.
@@ -17,6 +17,6 @@ public final class InstalledTools implements Tools {
     @Override
     public ControlAnswer examine(
             RunOptions options, ControlRequest.Doctor request, Future<String> status) {
-        return Examination.answer(options, request, status);
+        return DaemonChecks.answer(options, request, status);
     }
 }

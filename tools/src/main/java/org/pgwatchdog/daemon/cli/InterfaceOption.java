@@ -15,6 +15,6 @@ final class InterfaceOption {
 
     /// The option's value; empty if the interface must be determined.
     String id() throws BadConfiguration {
-        return eni == null ? "" : Shape.INTERFACE.check("--eni", eni);
+        return eni == null ? "" : ArgumentFormats.INTERFACE.check("--eni", eni);
     }
 }

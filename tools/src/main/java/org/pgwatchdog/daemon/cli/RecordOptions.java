@@ -43,15 +43,15 @@ final class RecordOptions {
         Optional<String> value =
                 address == null
                         ? conf.map(AwsSettings.Route53::address).filter(text -> !text.isEmpty())
-                        : Optional.of(Shape.ADDRESS.address("--address", address).getHostAddress());
+                        : Optional.of(ArgumentFormats.ADDRESS.address("--address", address).getHostAddress());
         if (ttl != null && (ttl < 0 || ttl > TTL_SECONDS_MAX)) {
-            throw Shape.bad("--ttl", ttl.toString(), "0 to " + TTL_SECONDS_MAX);
+            throw ArgumentFormats.bad("--ttl", ttl.toString(), "0 to " + TTL_SECONDS_MAX);
         }
         return new Route53Settings(
-                Shape.ZONE.first(
+                ArgumentFormats.ZONE.first(
                         "--zone", Optional.ofNullable(zone), conf.map(AwsSettings.Route53::zoneId)),
                 DnsName.of(
-                        Shape.RECORD.first(
+                        ArgumentFormats.RECORD.first(
                                 "--record",
                                 Optional.ofNullable(record),
                                 conf.map(AwsSettings.Route53::record))),

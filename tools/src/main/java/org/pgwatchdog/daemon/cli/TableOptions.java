@@ -50,12 +50,12 @@ final class TableOptions {
         private RouteTableSettings settings(boolean create) throws BadConfiguration {
             List<String> ids = tables == null ? List.of() : tables;
             for (String id : ids) {
-                Shape.TABLE.check("--tables", id);
+                ArgumentFormats.TABLE.check("--tables", id);
             }
             return new RouteTableSettings(
                     ids,
-                    vpc == null ? "" : Shape.VPC.check("--vpc", vpc),
-                    TableQuery.ByTag.parse(tag == null ? "" : Shape.TAG.check("--tag", tag)),
+                    vpc == null ? "" : ArgumentFormats.VPC.check("--vpc", vpc),
+                    TableQuery.ByTag.parse(tag == null ? "" : ArgumentFormats.TAG.check("--tag", tag)),
                     create,
                     true,
                     false);
@@ -80,7 +80,7 @@ final class TableOptions {
                                 !any.tableIds().isEmpty()
                                         || !any.vpcId().isEmpty()
                                         || !any.tag().isEmpty())
-                        .orElseThrow(() -> Shape.missing("--tables, --vpc or --tag"));
+                        .orElseThrow(() -> ArgumentFormats.missing("--tables, --vpc or --tag"));
         RouteTableSettings configured = AwsWiring.routeTable(of);
         return new RouteTableSettings(
                 configured.tableIds(),
@@ -95,10 +95,10 @@ final class TableOptions {
         Optional<String> configured =
                 options.settings().map(WatchdogSettings::vip).flatMap(of -> of.delegateIp());
         if (vip == null) {
-            return Shape.IPV4.address(
-                    "delegate_ip", configured.orElseThrow(() -> Shape.missing("--vip")));
+            return ArgumentFormats.IPV4.address(
+                    "delegate_ip", configured.orElseThrow(() -> ArgumentFormats.missing("--vip")));
         }
-        return Shape.IPV4.address(
+        return ArgumentFormats.IPV4.address(
                 "--vip",
                 vip.endsWith(HOST_MASK)
                         ? vip.substring(0, vip.length() - HOST_MASK.length())

@@ -17,7 +17,7 @@ final class BundledPostgres {
 
     /// Unpacks the programs and returns their directory.
     ///
-    /// @param historyProvider the archive from [PostgresPrograms#bundled]
+    /// @param historyProvider the archive from [DemoInstallation#bundled]
     /// @param directory the target directory; the caller removes it
     static Path unpack(URL historyProvider, Path directory) throws IOException {
         try (InputStream bytes = historyProvider.openStream()) {

@@ -29,7 +29,7 @@ final class DemoPostgres implements AutoCloseable {
     /// @throws IOException if none can be started, with the reason for each
     static DemoPostgres start(OrdinaryUser user, Path directory, Consumer<String> progress)
             throws IOException, InterruptedException {
-        return start(user, directory, PostgresPrograms.installed(), progress);
+        return start(user, directory, DemoInstallation.installed(), progress);
     }
 
     static DemoPostgres start(
@@ -43,7 +43,7 @@ final class DemoPostgres implements AutoCloseable {
                 return started.get();
             }
         }
-        Optional<URL> bundled = PostgresPrograms.bundled();
+        Optional<URL> bundled = DemoInstallation.bundled();
         if (bundled.isPresent()) {
             progress.accept("unpacking a PostgreSQL for this run (none is installed that works)");
             Path unpacked = BundledPostgres.unpack(bundled.get(), directory.resolve("postgresql"));

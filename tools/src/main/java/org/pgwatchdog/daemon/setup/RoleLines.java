@@ -49,7 +49,7 @@ final class RoleLines {
         this.file = conf.ownDirectory().resolve(ReplicationSettings.PASSWORD_FILE);
     }
 
-    /// Empty if there is no usable key, which [Trial] reports.
+    /// Empty if there is no usable key, which [ConfigValidation] reports.
     Optional<DerivedLogins> logins() {
         AuthMethod method =
                 conf.text("wd_auth_method").filter("md5"::equalsIgnoreCase).isPresent()

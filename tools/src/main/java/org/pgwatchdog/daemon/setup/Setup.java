@@ -129,7 +129,7 @@ public final class Setup {
         }
         ownFiles(own, node, login);
         SettingsResult.Loaded result =
-                new Trial(conf, files, request).check(node.id(), replication.forPool());
+                new ConfigValidation(conf, files, request).check(node.id(), replication.forPool());
         if (request.root().equals(Path.of("/"))) {
             key.refuseToSplit(result.settings());
             refuseWhatTheServiceRefuses(result.settings());

@@ -36,7 +36,7 @@ final class SetupKey {
                         : request.key();
     }
 
-    /// A file that is unusable counts as no key. [Trial] reports it, unless `--authkey` replaces it.
+    /// A file that is unusable counts as no key. [ConfigValidation] reports it, unless `--authkey` replaces it.
     private Optional<KeyFile> read(Configuration conf) {
         Optional<String> written =
                 conf.ownValue("wd_authkey").isEmpty() && Files.exists(file)

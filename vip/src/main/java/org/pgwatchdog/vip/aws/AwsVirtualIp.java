@@ -51,7 +51,7 @@ public final class AwsVirtualIp implements VirtualIp {
     private final Object making = new Object();
     private final CallMeter meter;
     private final Duration patience;
-    private final LongLooks looks;
+    private final SlowApiPoller looks;
     private volatile Runnable outOfReach = () -> {};
     private volatile @Nullable AwsNode known;
     private volatile WritePermit permit;
@@ -92,7 +92,7 @@ public final class AwsVirtualIp implements VirtualIp {
         this.pace = pace;
         this.meter = new CallMeter(pace);
         this.patience = settings.apiTimeout().dividedBy(PATIENCE_PART);
-        this.looks = new LongLooks(pace, patience);
+        this.looks = new SlowApiPoller(pace, patience);
         this.metadata = InstanceMetadata.at(settings.imds());
         this.discovery =
                 new Discovery(
@@ -225,7 +225,7 @@ public final class AwsVirtualIp implements VirtualIp {
             case ApiResult.Failed<AwsNode>(var fault) ->
                     new VipOutcome.Failed(AwsProblem.of(fault).text());
             case ApiResult.Done<AwsNode>(var node) -> {
-                try (var _ = new WayWatch(node.caller().clients(), patience, outOfReach)) {
+                try (var _ = new ApiReachabilityCheck(node.caller().clients(), patience, outOfReach)) {
                     yield combined(here, node.parts(), led(node, deadline, mine));
                 }
             }

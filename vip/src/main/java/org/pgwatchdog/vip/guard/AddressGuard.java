@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.pgwatchdog.vip.linux.AddressText;
-import org.pgwatchdog.vip.linux.SlowFarewell;
+import org.pgwatchdog.vip.linux.ExitDelay;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// systemd is about to kill everything that belonged to this process.
 ///
 /// The kernel ends a PID namespace together with its process 1, guards included. If this process is process 1,
-/// [SlowFarewell] delays its end, so that the guard has some ten milliseconds.
+/// [ExitDelay] delays its end, so that the guard has some ten milliseconds.
 ///
 /// The guard can remove only an address of this host that this process may change, but from any interface.
 public final class AddressGuard implements Guard {
@@ -31,11 +31,11 @@ public final class AddressGuard implements Guard {
     private final Process process;
     private final OutputStream pipe;
     private final String command;
-    private final Optional<SlowFarewell> farewell;
+    private final Optional<ExitDelay> farewell;
     private boolean armed;
     private boolean killed;
 
-    private AddressGuard(Process process, InetAddress address, Optional<SlowFarewell> farewell) {
+    private AddressGuard(Process process, InetAddress address, Optional<ExitDelay> farewell) {
         this.process = process;
         this.farewell = farewell;
         this.pipe = process.getOutputStream();
@@ -47,8 +47,8 @@ public final class AddressGuard implements Guard {
     /// @param ip the path of the program `ip` (iproute2)
     public static AddressGuard start(Path ip, InetAddress address) throws IOException {
         // Opened before the pipe, because the kernel closes later descriptors first.
-        Optional<SlowFarewell> farewell =
-                ProcessHandle.current().pid() == 1 ? SlowFarewell.open() : Optional.empty();
+        Optional<ExitDelay> farewell =
+                ProcessHandle.current().pid() == 1 ? ExitDelay.open() : Optional.empty();
         Process process =
                 new ProcessBuilder("/bin/sh", "-c", AT_ONCE, "guard", ip.toString(), "-batch", "-")
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -97,6 +97,6 @@ public final class AddressGuard implements Guard {
         } catch (IOException e) {
             LOG.debug("closing the guard's pipe", e);
         }
-        farewell.ifPresent(SlowFarewell::close);
+        farewell.ifPresent(ExitDelay::close);
     }
 }

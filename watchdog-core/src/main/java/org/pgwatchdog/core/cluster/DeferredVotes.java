@@ -10,7 +10,7 @@ import org.pgwatchdog.core.model.WatchdogState;
 
 /// Requests for the local vote that wait until a promise to another node is over; at most one for each candidate.
 final class DeferredVotes {
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final List<Question> questions = new ArrayList<>();
 
     /// A request for the local vote, sent in the packet `id`.
@@ -35,7 +35,7 @@ final class DeferredVotes {
         }
     }
 
-    DeferredVotes(Cluster cluster) {
+    DeferredVotes(ClusterState cluster) {
         this.cluster = cluster;
     }
 
@@ -104,7 +104,7 @@ final class DeferredVotes {
         }
 
         /// Answers the beacon again if no promise forbids it any more and its sender still leads.
-        void give(Cluster cluster) {
+        void give(ClusterState cluster) {
             RemoteNode to = leader;
             if (to == null || cluster.voter().isBoundAgainst(to.id())) {
                 return;

@@ -25,7 +25,7 @@ public final class Escalation extends AddressMachine {
     /// network: neighbours may have missed the announcement, which is repeated after 50 ms.
     private static final Duration NEIGHBOURS_PATIENCE = Duration.ofMillis(100);
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private int roundsInVain;
     private boolean toldThatNobodyCan;
     private long preparations;
@@ -44,7 +44,7 @@ public final class Escalation extends AddressMachine {
     /// True while the VIP is here that the last process has left, and nothing drops it if this process is killed.
     private boolean unguarded;
 
-    Escalation(Cluster cluster) {
+    Escalation(ClusterState cluster) {
         this.cluster = cluster;
     }
 

@@ -17,10 +17,10 @@ public final class FailoverConsensus {
     /// Failovers that are voted on at the same time; with one more, the oldest ballot is dropped.
     private static final int BALLOTS_MAX = 256;
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final List<Ballot> ballots = new ArrayList<>();
 
-    FailoverConsensus(Cluster cluster) {
+    FailoverConsensus(ClusterState cluster) {
         this.cluster = cluster;
     }
 
@@ -45,7 +45,7 @@ public final class FailoverConsensus {
             this.since = since;
         }
 
-        boolean isFromIsolatedLeader(Cluster cluster) {
+        boolean isFromIsolatedLeader(ClusterState cluster) {
             return first.kind() == FailoverKind.DEGENERATE
                     && voters.contains(cluster.localId())
                     && cluster.hasQuarantinedPrimary()

@@ -23,10 +23,10 @@ public final class ForwardedRequests {
     /// Forwarded requests of local clients that wait for other nodes; more are refused.
     public static final int FORWARDS_MAX = 256;
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final List<Forward> forwards = new ArrayList<>();
 
-    ForwardedRequests(Cluster cluster) {
+    ForwardedRequests(ClusterState cluster) {
         this.cluster = cluster;
     }
 

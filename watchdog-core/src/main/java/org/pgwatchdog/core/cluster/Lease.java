@@ -26,7 +26,7 @@ public final class Lease {
     /// A leader that has a quorum gets its lease within one beacon. If it has none after this time, it says why.
     private static final Duration MISSING_PATIENCE = Duration.ofSeconds(10);
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final LeaseQuestions questions = new LeaseQuestions();
     private final TreeSet<NodeId> voters = new TreeSet<>();
     private long term;
@@ -50,7 +50,7 @@ public final class Lease {
     /// True while the other nodes are asked to wait for the next process of this node.
     private boolean restarts;
 
-    Lease(Cluster cluster) {
+    Lease(ClusterState cluster) {
         this.cluster = cluster;
     }
 

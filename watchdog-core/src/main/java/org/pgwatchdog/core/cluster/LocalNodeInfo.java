@@ -13,9 +13,9 @@ import org.pgwatchdog.core.model.WatchdogState;
 
 /// Builds the messages in which the local node reports about itself.
 public final class LocalNodeInfo {
-    private final Cluster cluster;
+    private final ClusterState cluster;
 
-    LocalNodeInfo(Cluster cluster) {
+    LocalNodeInfo(ClusterState cluster) {
         this.cluster = cluster;
     }
 

@@ -32,9 +32,9 @@ public final class PeerLiveness {
     /// the first connection and drop it a moment later.
     private static final Duration PROOF_INTERVAL = Duration.ofMillis(50);
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
 
-    PeerLiveness(Cluster cluster) {
+    PeerLiveness(ClusterState cluster) {
         this.cluster = cluster;
     }
 

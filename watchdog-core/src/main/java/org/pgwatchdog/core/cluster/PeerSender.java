@@ -19,12 +19,12 @@ public final class PeerSender {
     /// A broadcast of the same service message within this time is suppressed.
     private static final Duration SERVICE_FLOOD_WINDOW = Duration.ofSeconds(5);
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private int lastId;
     private @Nullable ClusterServiceCode lastBroadcast;
     private MonotonicTime lastBroadcastAt = MonotonicTime.ZERO;
 
-    PeerSender(Cluster cluster, int firstId) {
+    PeerSender(ClusterState cluster, int firstId) {
         this.cluster = cluster;
         this.lastId = firstId;
     }

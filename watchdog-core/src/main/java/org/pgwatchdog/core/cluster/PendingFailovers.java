@@ -40,14 +40,14 @@ public final class PendingFailovers {
     /// A follower that hears from its leader for this long, but not that the failover is in progress, treats it as ended.
     private static final Duration START_SILENCE_MAX = Duration.ofSeconds(12);
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final List<FailoverOperation> underWay = new ArrayList<>();
     private final List<DatabaseEventId> started = new ArrayList<>();
     private final List<DatabaseEventId> past = new ArrayList<>();
     private final List<DatabaseEventId> begunBeforeFreeze = new ArrayList<>();
     private @Nullable Unfinished unfinished;
 
-    PendingFailovers(Cluster cluster) {
+    PendingFailovers(ClusterState cluster) {
         this.cluster = cluster;
     }
 

@@ -27,7 +27,7 @@ public final class PrimaryGuard {
     /// How long a backend may take to become the primary again before the request to the driver is repeated.
     private static final Duration RESUME_PATIENCE = Duration.ofSeconds(10);
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private List<Integer> guarded = List.of();
     private List<PrimaryRole> primaries = List.of();
 
@@ -45,7 +45,7 @@ public final class PrimaryGuard {
     private List<Integer> allowed = List.of();
     private MonotonicTime until = MonotonicTime.ZERO;
 
-    PrimaryGuard(Cluster cluster) {
+    PrimaryGuard(ClusterState cluster) {
         this.cluster = cluster;
     }
 

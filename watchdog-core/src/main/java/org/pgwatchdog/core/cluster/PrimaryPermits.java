@@ -49,7 +49,7 @@ public final class PrimaryPermits {
 
     private static final int NONE = -1;
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final TreeMap<NodeId, Grant> grants = new TreeMap<>();
 
     /// The time by which all permits of earlier leaders have expired.
@@ -88,7 +88,7 @@ public final class PrimaryPermits {
     /// The time since which no node has reported a primary.
     private MonotonicTime vacantSince = MonotonicTime.NEVER;
 
-    PrimaryPermits(Cluster cluster) {
+    PrimaryPermits(ClusterState cluster) {
         this.cluster = cluster;
     }
 

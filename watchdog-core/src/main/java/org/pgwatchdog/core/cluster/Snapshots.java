@@ -14,7 +14,7 @@ import org.pgwatchdog.core.model.QuorumStatus;
 final class Snapshots {
     private Snapshots() {}
 
-    static ClusterSnapshot of(Cluster cluster, MonotonicTime now) {
+    static ClusterSnapshot of(ClusterState cluster, MonotonicTime now) {
         Optional<Standing> leaderStanding = cluster.remoteLeader().flatMap(RemoteNode::standing);
         boolean leads = cluster.leadsLocally();
         return new ClusterSnapshot(
@@ -37,14 +37,14 @@ final class Snapshots {
                 cluster.witness().standing());
     }
 
-    private static long term(Cluster cluster) {
+    private static long term(ClusterState cluster) {
         if (cluster.leadsLocally()) {
             return cluster.lease().electedTerm();
         }
         return cluster.remoteLeader().map(RemoteNode::electedTerm).orElse(0L);
     }
 
-    private static QuorumStatus quorum(Cluster cluster, Optional<Standing> leaderStanding) {
+    private static QuorumStatus quorum(ClusterState cluster, Optional<Standing> leaderStanding) {
         if (cluster.leadsLocally()) {
             return cluster.local().quorum();
         }
@@ -54,7 +54,7 @@ final class Snapshots {
         return leaderStanding.map(Standing::quorum).orElse(QuorumStatus.ABSENT);
     }
 
-    private static List<NodeSnapshot> nodes(Cluster cluster, MonotonicTime now) {
+    private static List<NodeSnapshot> nodes(ClusterState cluster, MonotonicTime now) {
         List<RemoteNode> remotes = cluster.remotes();
         NodeSnapshot[] nodes = new NodeSnapshot[remotes.size() + 1];
         nodes[0] = local(cluster, now);
@@ -65,7 +65,7 @@ final class Snapshots {
         return List.of(nodes);
     }
 
-    private static NodeSnapshot local(Cluster cluster, MonotonicTime now) {
+    private static NodeSnapshot local(ClusterState cluster, MonotonicTime now) {
         return new NodeSnapshot(
                 cluster.config().localAddress(),
                 cluster.local().state(),

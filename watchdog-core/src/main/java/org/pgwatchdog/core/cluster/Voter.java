@@ -28,7 +28,7 @@ public final class Voter {
     /// Replies that wait until a vote is stored; with one more, the oldest is dropped.
     private static final int OWED_ANSWERS_MAX = 256;
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private VoteRecord record = VoteRecord.NONE;
     private VoteRecord stored = VoteRecord.NONE;
     private VoteRecord asked = VoteRecord.NONE;
@@ -56,7 +56,7 @@ public final class Voter {
     /// A reply that waits until `record` is stored.
     private record UnsentReply(VoteRecord record, NodeId to, int id, boolean vote) {}
 
-    Voter(Cluster cluster) {
+    Voter(ClusterState cluster) {
         this.cluster = cluster;
         this.deferred = new DeferredVotes(cluster);
     }

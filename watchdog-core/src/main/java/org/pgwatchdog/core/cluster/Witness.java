@@ -32,7 +32,7 @@ public final class Witness {
     /// The same while the other node is there but has not enrolled.
     private static final Duration ENROLMENT_READ = Duration.ofSeconds(2);
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final WitnessView view;
     private final WitnessNotices notices;
 
@@ -61,7 +61,7 @@ public final class Witness {
 
     private record Promise(MonotonicTime asked) {}
 
-    Witness(Cluster cluster) {
+    Witness(ClusterState cluster) {
         this.cluster = cluster;
         this.view = new WitnessView(cluster);
         this.notices = new WitnessNotices(cluster);

@@ -11,14 +11,14 @@ final class WitnessNotices {
     /// How long trouble must last before it is reported. Longer than two attempts, and than a start of both nodes.
     private static final Duration TROUBLE_PATIENCE = Duration.ofSeconds(12);
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private boolean troubled;
     private MonotonicTime troubledSince = MonotonicTime.ZERO;
     private @Nullable String reported;
     private boolean supported;
     private boolean wasBehind;
 
-    WitnessNotices(Cluster cluster) {
+    WitnessNotices(ClusterState cluster) {
         this.cluster = cluster;
     }
 

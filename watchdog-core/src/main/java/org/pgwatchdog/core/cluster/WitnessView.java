@@ -15,7 +15,7 @@ final class WitnessView {
     /// A request without an answer counts as failed after two beacons, but not before this time.
     private static final Duration PATIENCE_MIN = Duration.ofSeconds(1);
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private @Nullable WitnessRecord record;
     private @Nullable String version;
     private MonotonicTime firstSeen = MonotonicTime.ZERO;
@@ -37,7 +37,7 @@ final class WitnessView {
     /// Whether the last write was refused because of a version that this node did not know.
     private boolean overtaken;
 
-    WitnessView(Cluster cluster) {
+    WitnessView(ClusterState cluster) {
         this.cluster = cluster;
     }
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
@@ -46,7 +46,7 @@ final class BackendStatusSync {
     /// backend status anyway: the report may have been lost.
     private static final Duration NATIVE_FAILOVER_MAX = Duration.ofSeconds(60);
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private OptionalInt question = OptionalInt.empty();
     private boolean syncInAnyCase;
     private boolean isClusterStatus;
@@ -77,7 +77,7 @@ final class BackendStatusSync {
     /// The version of the backend status that this node knows; null if it has none.
     private @Nullable BookMark version;
 
-    BackendStatusSync(Cluster cluster) {
+    BackendStatusSync(ClusterState cluster) {
         this.cluster = cluster;
         this.interlocked = new InterlockedNatives(cluster);
         this.inquiry = new StatusAcks(cluster);

@@ -1,7 +1,7 @@
 package org.pgwatchdog.core.machine;
 
 import java.util.Optional;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
@@ -15,7 +15,7 @@ import org.pgwatchdog.core.model.WatchdogState;
 /// What every state does with a signal or packet that it has no rule of its own for (protocol v4, 8.5 and 7.2; native
 /// `standard_packet_processor`), and methods that several states share.
 final class CommonRules {
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final Signal.Queue signals;
     private final ServiceRequests orders;
     private final FailoverRequests failovers;
@@ -23,7 +23,7 @@ final class CommonRules {
     private final SplitBrainHandler splitBrain;
 
     CommonRules(
-            Cluster cluster,
+            ClusterState cluster,
             Signal.Queue signals,
             ServiceRequests orders,
             FailoverRequests failovers,
@@ -36,7 +36,7 @@ final class CommonRules {
         this.splitBrain = new SplitBrainHandler(this);
     }
 
-    Cluster cluster() {
+    ClusterState cluster() {
         return cluster;
     }
 

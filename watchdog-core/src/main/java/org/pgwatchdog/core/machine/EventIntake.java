@@ -1,6 +1,6 @@
 package org.pgwatchdog.core.machine;
 
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.PendingCommands;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.effect.Effect;
@@ -15,10 +15,10 @@ import org.pgwatchdog.core.model.LostReason;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.WatchdogState;
 
-/// Does the part of the work on an event that is the same in every state and comes first: records facts in [Cluster],
+/// Does the part of the work on an event that is the same in every state and comes first: records facts in [ClusterState],
 /// and makes signals for the state (protocol v4, 8.4; native `wd_cluster_state_machine` preamble, `read_sockets`).
 final class EventIntake {
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final Signal.Queue signals;
     private final ServiceRequests orders;
     private final FailoverRequests failovers;
@@ -27,7 +27,7 @@ final class EventIntake {
     private final OperatorRequests operator;
 
     EventIntake(
-            Cluster cluster,
+            ClusterState cluster,
             Signal.Queue signals,
             ServiceRequests orders,
             FailoverRequests failovers,

@@ -6,7 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.PendingFailovers;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.effect.Effect;
@@ -27,7 +27,7 @@ final class FailoverDispatch {
     /// Interval at which a leader repeats to its standbys which failovers are in progress.
     static final Duration START_REPEAT = Duration.ofSeconds(5);
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final BackendStatusSync statusSync;
     private final Deque<Order> waiting = new ArrayDeque<>();
 
@@ -42,7 +42,7 @@ final class FailoverDispatch {
     /// The term in which it began. If this leader had to be elected again since, another may have finished it.
     private long begunIn;
 
-    FailoverDispatch(Cluster cluster, BackendStatusSync statusSync) {
+    FailoverDispatch(ClusterState cluster, BackendStatusSync statusSync) {
         this.cluster = cluster;
         this.statusSync = statusSync;
     }

@@ -3,7 +3,7 @@ package org.pgwatchdog.core.machine;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.FailoverConsensus;
 import org.pgwatchdog.core.cluster.ForwardedRequests;
 import org.pgwatchdog.core.cluster.PendingFailovers;
@@ -31,12 +31,12 @@ final class FailoverRequests {
     /// Time in which a leader that was frozen reads the old events in its queue. Nothing is decided about backends meanwhile.
     private static final Duration CATCH_UP = Duration.ofSeconds(2);
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final BackendStatusSync statusSync;
     private final FailoverDispatch dispatch;
     private MonotonicTime decidesFrom = MonotonicTime.ZERO;
 
-    FailoverRequests(Cluster cluster) {
+    FailoverRequests(ClusterState cluster) {
         this.cluster = cluster;
         this.statusSync = new BackendStatusSync(cluster);
         this.dispatch = new FailoverDispatch(cluster, statusSync);

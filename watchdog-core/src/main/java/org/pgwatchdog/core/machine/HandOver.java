@@ -3,9 +3,9 @@ package org.pgwatchdog.core.machine;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.RemoteNode;
-import org.pgwatchdog.core.cluster.Succession;
+import org.pgwatchdog.core.cluster.TakeoverOrder;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.message.ClusterServiceCode;
 import org.pgwatchdog.core.message.LeaseStanding;
@@ -32,7 +32,7 @@ final class HandOver {
     private static final Duration STORE_PATIENCE = Duration.ofSeconds(1);
 
     private final CommonRules rules;
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private Phase phase = Phase.NONE;
     private @Nullable NodeId successor;
     private @Nullable String leaving;
@@ -69,16 +69,16 @@ final class HandOver {
     }
 
     /// The first joined standby in the order of succession that supports a hand-over, if there is one.
-    static Optional<NodeId> bestSuccessor(Cluster cluster) {
+    static Optional<NodeId> bestSuccessor(ClusterState cluster) {
         if (!cluster.lease().isOn()) {
             return Optional.empty();
         }
-        return Succession.standbys(cluster).stream()
+        return TakeoverOrder.standbys(cluster).stream()
                 .filter(id -> canSucceed(cluster, id))
                 .findFirst();
     }
 
-    static boolean canSucceed(Cluster cluster, NodeId id) {
+    static boolean canSucceed(ClusterState cluster, NodeId id) {
         RemoteNode node = cluster.remote(id);
         return cluster.lease().isOn()
                 && cluster.standbys().contains(id)
@@ -275,7 +275,7 @@ final class HandOver {
 
     /// Steps down and announces it, as native nodes do.
     static Next resign(CommonRules rules, String why) {
-        Cluster cluster = rules.cluster();
+        ClusterState cluster = rules.cluster();
         cluster.out().warn(NoticeCode.RESIGNED, "this node steps down as leader: " + why);
         cluster.local().resigning(true);
         cluster.sender().announce();

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.core.cluster.RemoteNode;
-import org.pgwatchdog.core.cluster.Succession;
+import org.pgwatchdog.core.cluster.TakeoverOrder;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.MonotonicTime;
@@ -198,6 +198,6 @@ final class InitializingState extends LocalState.Timed {
         if (designated.isPresent()) {
             return designated.get().equals(cluster.localId()) ? 0 : 1;
         }
-        return Succession.placeOfLocal(cluster);
+        return TakeoverOrder.placeOfLocal(cluster);
     }
 }

@@ -3,7 +3,7 @@ package org.pgwatchdog.core.machine;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.message.FailoverKind;
 import org.pgwatchdog.core.message.FailoverRequest;
@@ -25,10 +25,10 @@ final class InterlockedNatives {
     private static final FailoverResult THEIR_WILL_BE_DONE = FailoverResult.CONSENSUS_MAY_FAIL;
     private static final FailoverResult THEIR_NOT_ALLOWED = FailoverResult.TIMEOUT;
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private @Nullable BackendStatuses told;
 
-    InterlockedNatives(Cluster cluster) {
+    InterlockedNatives(ClusterState cluster) {
         this.cluster = cluster;
     }
 

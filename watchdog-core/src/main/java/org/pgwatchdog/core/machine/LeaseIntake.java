@@ -1,7 +1,7 @@
 package org.pgwatchdog.core.machine;
 
 import java.util.Optional;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.message.LeaseStanding;
@@ -14,12 +14,12 @@ import org.pgwatchdog.core.model.WatchdogState;
 
 /// Records what packets report about votes, leases and pauses, before the state handles them.
 final class LeaseIntake {
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final Signal.Queue signals;
     private final Pauses pauses;
     private long lastTicket;
 
-    LeaseIntake(Cluster cluster, Signal.Queue signals, Pauses pauses) {
+    LeaseIntake(ClusterState cluster, Signal.Queue signals, Pauses pauses) {
         this.cluster = cluster;
         this.signals = signals;
         this.pauses = pauses;

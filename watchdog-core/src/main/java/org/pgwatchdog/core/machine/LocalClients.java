@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.ForwardedRequests;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.effect.Effect;
@@ -24,13 +24,13 @@ import org.pgwatchdog.core.model.WatchdogState;
 
 /// Serves the clients of the IPC socket (protocol v4, chapter 16; native `process_IPC_*`).
 final class LocalClients {
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final ServiceRequests orders;
     private final FailoverRequests failovers;
     private final EventIntake intake;
 
     LocalClients(
-            Cluster cluster,
+            ClusterState cluster,
             ServiceRequests orders,
             FailoverRequests failovers,
             EventIntake intake) {

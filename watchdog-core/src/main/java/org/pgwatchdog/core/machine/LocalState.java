@@ -1,14 +1,14 @@
 package org.pgwatchdog.core.machine;
 
 import java.time.Duration;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.WatchdogState;
 
 /// One state of the local node, with its rules. The node gets a new object each time it enters the state.
 abstract class LocalState {
     final CommonRules rules;
-    final Cluster cluster;
+    final ClusterState cluster;
 
     LocalState(CommonRules rules) {
         this.rules = rules;

@@ -3,7 +3,7 @@ package org.pgwatchdog.core.machine;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.event.Event;
@@ -28,7 +28,7 @@ public final class Machine {
     /// A core that wakes this much after its deadline was frozen, and the events in its queue are old.
     private static final Duration OVERSLEPT = Duration.ofSeconds(2);
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final Signal.Queue signals = new Signal.Queue();
     private final VoterMemory memory;
     private final ServiceRequests orders;
@@ -42,7 +42,7 @@ public final class Machine {
     /// Creates a machine that has not started yet.
     ///
     /// @param memory what is stored about the votes of the node's earlier runs
-    public Machine(Cluster cluster, VoterMemory memory) {
+    public Machine(ClusterState cluster, VoterMemory memory) {
         this.cluster = cluster;
         this.memory = memory;
         this.orders = new ServiceRequests(cluster);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.ForwardedRequests;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.common.CoreNode;
@@ -25,7 +25,7 @@ final class OnlineRecovery extends RecoveryStage<OnlineRecovery.Waiting> {
     private static final String NO_QUORUM =
             "the cluster has no quorum: nodes that cannot be reached would keep accepting clients";
 
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private Optional<String> initiator = Optional.empty();
     private @Nullable Question question;
 
@@ -38,7 +38,7 @@ final class OnlineRecovery extends RecoveryStage<OnlineRecovery.Waiting> {
     /// @param id of its packet
     record Waiting(NodeId peer, int id) {}
 
-    OnlineRecovery(Cluster cluster) {
+    OnlineRecovery(ClusterState cluster) {
         this.cluster = cluster;
     }
 

@@ -2,9 +2,9 @@ package org.pgwatchdog.core.machine;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.RemoteNode;
-import org.pgwatchdog.core.cluster.Succession;
+import org.pgwatchdog.core.cluster.TakeoverOrder;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.message.PauseMark;
@@ -12,11 +12,11 @@ import org.pgwatchdog.core.model.NodeId;
 
 /// Carries out an operator's orders from the control socket: a switchover, a pause and its end.
 final class OperatorRequests {
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final Signal.Queue signals;
     private final Pauses pauses;
 
-    OperatorRequests(Cluster cluster, Signal.Queue signals, Pauses pauses) {
+    OperatorRequests(ClusterState cluster, Signal.Queue signals, Pauses pauses) {
         this.cluster = cluster;
         this.signals = signals;
         this.pauses = pauses;
@@ -73,7 +73,7 @@ final class OperatorRequests {
     /// The first joined standby in the order of succession; preferably one that supports a hand-over.
     private NodeId bestStandby() {
         return HandOver.bestSuccessor(cluster)
-                .orElseGet(() -> Succession.standbys(cluster).getFirst());
+                .orElseGet(() -> TakeoverOrder.standbys(cluster).getFirst());
     }
 
     void pause(long client, boolean pause) {

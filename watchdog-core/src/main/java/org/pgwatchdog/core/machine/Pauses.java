@@ -2,7 +2,7 @@ package org.pgwatchdog.core.machine;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.message.PauseMark;
@@ -12,11 +12,11 @@ import org.pgwatchdog.core.model.WatchdogState;
 /// by an operator's order, not because of anything a node detects. The lease still applies: the leader asks for
 /// longer promises, and holds the VIP only as long as a majority has given them.
 final class Pauses {
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final Signal.Queue signals;
     private final List<Signal> heldBack = new ArrayList<>();
 
-    Pauses(Cluster cluster, Signal.Queue signals) {
+    Pauses(ClusterState cluster, Signal.Queue signals) {
         this.cluster = cluster;
         this.signals = signals;
     }

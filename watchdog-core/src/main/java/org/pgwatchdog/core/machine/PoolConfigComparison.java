@@ -3,7 +3,7 @@ package org.pgwatchdog.core.machine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.model.PoolConfig;
@@ -47,7 +47,7 @@ final class PoolConfigComparison {
 
     private PoolConfigComparison() {}
 
-    static void report(Cluster cluster, RemoteNode from, PoolConfig theirs) {
+    static void report(ClusterState cluster, RemoteNode from, PoolConfig theirs) {
         List<String> differences = differences(cluster.config().poolConfig(), theirs);
         if (!differences.isEmpty()) {
             cluster.out()

@@ -2,7 +2,7 @@ package org.pgwatchdog.core.machine;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.CoreLimits;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
@@ -15,13 +15,13 @@ import org.pgwatchdog.core.model.MonotonicTime;
 ///
 /// Whoever calls [#proceed] hands over instead if that does not work.
 final class Restart {
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private @Nullable String why;
     private int beaconId;
     private boolean leaving;
     private MonotonicTime deadline = MonotonicTime.NEVER;
 
-    Restart(Cluster cluster) {
+    Restart(ClusterState cluster) {
         this.cluster = cluster;
     }
 

@@ -1,7 +1,7 @@
 package org.pgwatchdog.core.machine;
 
 import java.util.Locale;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
@@ -12,10 +12,10 @@ import org.pgwatchdog.core.model.WatchdogState;
 /// Handles orders between nodes that concern neither the state machine nor the backends: online recovery and cluster
 /// commands (protocol v4, chapter 13).
 final class ServiceRequests {
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final OnlineRecovery recovery;
 
-    ServiceRequests(Cluster cluster) {
+    ServiceRequests(ClusterState cluster) {
         this.cluster = cluster;
         this.recovery = new OnlineRecovery(cluster);
     }

@@ -2,7 +2,7 @@ package org.pgwatchdog.core.machine;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.cluster.SplitBrain;
 import org.pgwatchdog.core.effect.NoticeCode;
@@ -18,7 +18,7 @@ final class SplitBrainHandler {
     private static final Duration SPLIT_BRAIN_ANSWER_WINDOW = Duration.ofMillis(50);
 
     private final CommonRules rules;
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private MonotonicTime quietUntil = MonotonicTime.ZERO;
 
     SplitBrainHandler(CommonRules rules) {

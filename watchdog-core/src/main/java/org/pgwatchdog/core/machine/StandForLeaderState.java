@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.pgwatchdog.core.cluster.CoreLimits;
 import org.pgwatchdog.core.cluster.PendingCommands;
 import org.pgwatchdog.core.cluster.RemoteNode;
-import org.pgwatchdog.core.cluster.Succession;
+import org.pgwatchdog.core.cluster.TakeoverOrder;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.message.LeaseStanding;
 import org.pgwatchdog.core.message.PeerMessage;
@@ -218,7 +218,7 @@ final class StandForLeaderState extends LocalState.Timed {
 
     /// Whether this node wins against a rival: as the designated successor, else by higher priority, else by lower
     /// id. Start times do not count here. Of equal candidates those that started first also stand first
-    /// ([Succession]), and two that stand at the same moment may compute different ages for each other and refuse
+    /// ([TakeoverOrder]), and two that stand at the same moment may compute different ages for each other and refuse
     /// each other for ever (protocol v4, 21.1). Native nodes and earlier releases compare ages to the second; if
     /// these are equal, the lower id wins, but this node gives way to a native one.
     private boolean beats(RemoteNode rival) {
@@ -232,7 +232,7 @@ final class StandForLeaderState extends LocalState.Timed {
             return cluster.priority() > rival.priority();
         }
         boolean isLower = cluster.localId().compareTo(rival.id()) < 0;
-        if (rival.runsPgwatchdog() && Succession.areStartsKnown(cluster)) {
+        if (rival.runsPgwatchdog() && TakeoverOrder.areStartsKnown(cluster)) {
             return isLower;
         }
         int olderBy =

@@ -3,19 +3,19 @@ package org.pgwatchdog.core.machine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import org.pgwatchdog.core.cluster.Cluster;
+import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 
 /// Records which standbys have answered a leader's packet about the backend status, and decides whether these are
 /// enough. A majority is, because any later majority shares a node with it.
 final class StatusAcks {
-    private final Cluster cluster;
+    private final ClusterState cluster;
     private final List<Question> asked = new ArrayList<>();
     private final TreeSet<NodeId> heard = new TreeSet<>();
     private final TreeSet<NodeId> ignorant = new TreeSet<>();
 
-    StatusAcks(Cluster cluster) {
+    StatusAcks(ClusterState cluster) {
         this.cluster = cluster;
     }
 

@@ -15,14 +15,14 @@ import org.pgwatchdog.vip.aws.RouteTables;
 
 /// The checks for the configured AWS methods. Owns their connections.
 public final class AwsChecks implements AutoCloseable {
-    private final AwsScene scene;
+    private final AwsCheckContext scene;
     private final boolean fix;
     private final TimeBudget time;
 
     /// @param time the time limit of the whole run
     /// @param fix whether to repair problems whose repair is harmless
     public AwsChecks(AwsSubject subject, TimeBudget time, boolean fix) {
-        this.scene = new AwsScene(subject, time);
+        this.scene = new AwsCheckContext(subject, time);
         this.time = time;
         this.fix = fix;
     }

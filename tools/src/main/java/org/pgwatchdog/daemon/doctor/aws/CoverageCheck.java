@@ -23,7 +23,7 @@ import org.pgwatchdog.vip.aws.api.TableQuery;
 
 /// `aws-coverage`: clients in every subnet of this node's VPC can reach the virtual IP. For that, a takeover must
 /// change the subnet's route table, which may be the main one of the VPC.
-record CoverageCheck(AwsScene scene, Refusals refusals, RouteTableChecks configured) {
+record CoverageCheck(AwsCheckContext scene, Refusals refusals, RouteTableChecks configured) {
     List<CheckFinding> look() {
         String vpc = scene.knownInterface().vpcId();
         ApiResult<List<RouteTable>> tables =

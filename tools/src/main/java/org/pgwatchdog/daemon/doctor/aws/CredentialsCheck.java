@@ -21,7 +21,7 @@ import org.pgwatchdog.vip.aws.api.FaultKind;
 import org.pgwatchdog.vip.aws.api.NetworkInterface;
 
 /// `aws-credentials`: credentials exist, and EC2 accepts them. Reports where they were found, but never shows them.
-record CredentialsCheck(AwsScene scene) {
+record CredentialsCheck(AwsCheckContext scene) {
     /// The remaining validity that causes a warning. AWS renews an instance's credentials five minutes before they
     /// expire.
     private static final Duration ENDING = Duration.ofMinutes(2);
@@ -31,7 +31,7 @@ record CredentialsCheck(AwsScene scene) {
 
     List<CheckFinding> look() {
         if (!scene.isPlaced()) {
-            return skipped(AwsScene.NEEDS_PLACE).alone();
+            return skipped(AwsCheckContext.NEEDS_PLACE).alone();
         }
         return scene.first()
                 .ask(terms -> scene.clients().credentials(terms))

@@ -14,7 +14,7 @@ import org.pgwatchdog.vip.aws.api.NetworkInterface;
 
 /// `aws-eip`: the Elastic IP exists, is not associated with a host outside the cluster, and its private address is on
 /// this node's network interface.
-record ElasticIpCheck(AwsScene scene, Refusals refusals, ElasticIp eip) {
+record ElasticIpCheck(AwsCheckContext scene, Refusals refusals, ElasticIp eip) {
     List<CheckFinding> look() {
         return refusals.or(eip.look(scene), this::judged);
     }

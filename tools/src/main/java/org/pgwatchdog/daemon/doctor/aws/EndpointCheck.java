@@ -32,10 +32,10 @@ final class EndpointCheck {
     /// 15 minutes.
     private static final Duration OFFSET_FAIL = Duration.ofMinutes(5);
 
-    private final AwsScene scene;
+    private final AwsCheckContext scene;
     private final Fact<EndpointProbe> probe;
 
-    EndpointCheck(AwsScene scene, TimeBudget time) {
+    EndpointCheck(AwsCheckContext scene, TimeBudget time) {
         this.scene = scene;
         this.probe =
                 new Fact<>(() ->

@@ -27,7 +27,7 @@ import org.pgwatchdog.vip.aws.api.VpcAttribute;
 
 /// `aws-dns`: the hosted zone exists, contains the record, and can be read; the record's TTL is short; and this VPC
 /// resolves the zone if it is private. Also reports what a takeover will do with the existing record.
-record HostedZoneCheck(AwsScene scene, Refusals refusals, HostedRecord hosted) {
+record HostedZoneCheck(AwsCheckContext scene, Refusals refusals, HostedRecord hosted) {
     /// The TTL that causes a warning, because clients keep the old address for this time after a takeover.
     private static final Duration TTL_LONG = Duration.ofSeconds(60);
 

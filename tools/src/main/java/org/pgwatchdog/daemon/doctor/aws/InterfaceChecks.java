@@ -21,7 +21,7 @@ import org.pgwatchdog.vip.aws.api.NetworkInterface;
 /// accepts packets to addresses that are not its own; the check can repair that.
 ///
 /// @param fix whether to switch off the source/destination check
-record InterfaceChecks(AwsScene scene, Refusals refusals, boolean fix) {
+record InterfaceChecks(AwsCheckContext scene, Refusals refusals, boolean fix) {
     List<CheckFinding> attached() {
         return refusals.or(scene.networkInterface(), eni -> attached(eni).alone());
     }

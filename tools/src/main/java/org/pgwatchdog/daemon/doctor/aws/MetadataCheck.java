@@ -18,7 +18,7 @@ import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.pgwatchdog.vip.aws.api.FaultKind;
 
 /// `aws-metadata`: the instance metadata service answers by version 2 and tells where this node is.
-record MetadataCheck(AwsScene scene) {
+record MetadataCheck(AwsCheckContext scene) {
     private static final String INSTANCE = "instance-id";
 
     /// Time limit for a request by version 1. A refusal takes milliseconds; no answer means that packets are lost.

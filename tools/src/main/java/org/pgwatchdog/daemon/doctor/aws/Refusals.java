@@ -16,7 +16,7 @@ import org.pgwatchdog.vip.aws.api.FaultKind;
 
 /// Explains failed calls. For a refusal, it names the forbidden action and resource, and uses STS to decode the message
 /// if necessary.
-record Refusals(AwsScene scene) {
+record Refusals(AwsCheckContext scene) {
     private static final Pattern ENCODED =
             Pattern.compile("Encoded authorization failure message:\\s*(\\S+)");
     private static final Pattern PLAIN =

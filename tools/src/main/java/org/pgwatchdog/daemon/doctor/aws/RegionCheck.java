@@ -16,7 +16,7 @@ import org.pgwatchdog.vip.aws.Place;
 import org.pgwatchdog.vip.aws.api.ApiResult;
 
 /// `aws-region`: the region that this node uses, where it was configured, and whether the instance is in it.
-record RegionCheck(AwsScene scene) {
+record RegionCheck(AwsCheckContext scene) {
     List<CheckFinding> look(TimeBudget time) {
         Optional<Region> named = scene.region().named();
         if (named.isEmpty()) {

@@ -30,7 +30,7 @@ import org.pgwatchdog.vip.aws.api.RouteTable;
 /// Rights for calls without a dry run are reported as unproven; the check never changes anything to prove them.
 ///
 /// @param routes the route tables; empty if that method is not used
-record RightsCheck(AwsScene scene, Refusals refusals, Optional<RouteTableChecks> routes) {
+record RightsCheck(AwsCheckContext scene, Refusals refusals, Optional<RouteTableChecks> routes) {
     /// One dry run.
     ///
     /// @param action the AWS name of the action
@@ -120,7 +120,7 @@ record RightsCheck(AwsScene scene, Refusals refusals, Optional<RouteTableChecks>
                 Task.each(
                         "doctor-right",
                         probes,
-                        AwsScene.REQUESTS_AT_ONCE_MAX,
+                        AwsCheckContext.REQUESTS_AT_ONCE_MAX,
                         probe -> probe.call().apply(scene.dryRun()));
         for (int i = 0; i < probes.size(); i++) {
             Probe probe = probes.get(i);

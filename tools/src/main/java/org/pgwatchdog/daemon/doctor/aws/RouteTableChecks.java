@@ -25,7 +25,7 @@ import org.pgwatchdog.vip.aws.api.TableQuery;
 /// `aws-route-tables`: the route tables exist and belong to this node's VPC, and a takeover can change their route to
 /// the virtual IP.
 final class RouteTableChecks {
-    private final AwsScene scene;
+    private final AwsCheckContext scene;
     private final Refusals refusals;
     private final RouteTables routes;
     private final String cidr;
@@ -36,7 +36,7 @@ final class RouteTableChecks {
     /// @param faults the errors for tables that were not described
     record Tables(List<RouteTable> found, List<ApiFault> faults) {}
 
-    RouteTableChecks(AwsScene scene, Refusals refusals, RouteTables routes) {
+    RouteTableChecks(AwsCheckContext scene, Refusals refusals, RouteTables routes) {
         this.scene = scene;
         this.refusals = refusals;
         this.routes = routes;
@@ -143,7 +143,7 @@ final class RouteTableChecks {
                     Task.each(
                             "doctor-table",
                             ids,
-                            AwsScene.REQUESTS_AT_ONCE_MAX,
+                            AwsCheckContext.REQUESTS_AT_ONCE_MAX,
                             id -> routes.look(scene, id));
         }
         return new Tables(

@@ -25,7 +25,7 @@ import org.pgwatchdog.vip.aws.api.Subnet;
 /// tables, inside this node's subnet for a secondary address.
 ///
 /// @param address the virtual IP
-record VipRangeCheck(AwsScene scene, Refusals refusals, InetAddress address) {
+record VipRangeCheck(AwsCheckContext scene, Refusals refusals, InetAddress address) {
     /// The number of reserved addresses at the start of a subnet. AWS also reserves the last one.
     private static final int RESERVED_AT_START = 4;
 

@@ -17,7 +17,7 @@ import org.pgwatchdog.vip.aws.api.FaultKind;
 /// `aws-zone`: the monitored availability zone exists, is the zone of this node, and is available.
 ///
 /// @param zone `aws_availability_zone`; if empty, the zone of this node
-record ZoneCheck(AwsScene scene, Refusals refusals, String zone) {
+record ZoneCheck(AwsCheckContext scene, Refusals refusals, String zone) {
     List<CheckFinding> look() {
         String wanted = zone.isEmpty() ? own() : zone;
         if (wanted.isEmpty()) {

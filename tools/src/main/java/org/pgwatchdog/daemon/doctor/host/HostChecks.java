@@ -125,7 +125,7 @@ public final class HostChecks {
                         settings.replication().managed(),
                         "manage_replication is off",
                         "replication",
-                        _ -> new ReplicationCheck(settings, daemon).look()),
+                        _ -> new ManagedReplicationCheck(settings, daemon).look()),
                 Check.when(
                         settings.replication().managed(),
                         "manage_replication is off",

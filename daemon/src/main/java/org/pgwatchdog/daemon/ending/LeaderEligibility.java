@@ -1,0 +1,36 @@
+package org.pgwatchdog.daemon.ending;
+
+import java.util.function.Predicate;
+import org.pgwatchdog.core.event.Event;
+
+/// Keeps this node from leading for reasons other than its own health: it cannot reach hosts outside the cluster
+/// (`np_action`), or its host is about to end. The core knows only one such reason, [Event.OutsideReported]. It is
+/// informed when the first reason begins and when the last one ends. Thread-safe.
+public final class LeaderEligibility {
+    private final Predicate<Event> core;
+    private boolean reached = true;
+    private boolean aside;
+
+    /// @param core takes an event; false if it refuses it
+    public LeaderEligibility(Predicate<Event> core) {
+        this.core = core;
+    }
+
+    /// Passes an event to the core, except one that would let this node lead although its host is about to end.
+    public synchronized boolean offer(Event event) {
+        if (event instanceof Event.OutsideReported report) {
+            reached = report.reached();
+            return aside || core.test(event);
+        }
+        return core.test(event);
+    }
+
+    /// Makes the node stand aside, or lets it lead again.
+    ///
+    /// @param why the reason, for operators
+    synchronized void set(boolean wanted, String why) {
+        if (wanted != aside && (!reached || core.test(new Event.OutsideReported(!wanted, why)))) {
+            aside = wanted;
+        }
+    }
+}

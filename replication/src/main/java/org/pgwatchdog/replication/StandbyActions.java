@@ -1,0 +1,258 @@
+package org.pgwatchdog.replication;
+
+import java.io.IOException;
+import java.util.Optional;
+import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Details.Flag;
+import org.pgwatchdog.replication.rules.Forecast;
+import org.pgwatchdog.replication.rules.LogicalSlots;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Slots;
+import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.rules.Upkeep;
+import org.pgwatchdog.replication.rules.WalHistory;
+import org.pgwatchdog.session.SessionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Takes the steps that [Upkeep] names for one database, and says in the events what it does. One thread.
+final class StandbyActions {
+    private static final Logger LOG = LoggerFactory.getLogger(StandbyActions.class);
+
+    private final ReplicationPlan plan;
+    private final Database database;
+    private final Databases databases;
+    private final Cluster cluster;
+    private final int backend;
+    private final Rebuild rebuild;
+
+    /// The slot that it had from somebody else. Left there, it would fill the primary's disk.
+    private String formerSlot = "";
+
+    private int toldSource = -1;
+
+    /// What a step was decided on.
+    ///
+    /// @param history the WAL of the primary
+    /// @param failoverOrders [Database#failoverOrders] before both reports
+    record Basis(Report own, Report primary, WalHistory history, long failoverOrders) {}
+
+    StandbyActions(ReplicationPlan plan, Database database, Databases databases, Cluster cluster) {
+        this.plan = plan;
+        this.database = database;
+        this.databases = databases;
+        this.cluster = cluster;
+        this.backend = database.member().backend();
+        this.rebuild = new Rebuild(this, database, databases, cluster);
+    }
+
+    /// Whether a copy is under way.
+    boolean isFetching() {
+        return rebuild.isFetching();
+    }
+
+    void take(Upkeep.Step step, Basis basis) throws StepFailure {
+        switch (step) {
+            case REST -> {}
+            case START, START_HELD_BACK -> {
+                tell(true, "does not run: starting it as a standby");
+                start(step == Upkeep.Step.START_HELD_BACK);
+            }
+            case DEMOTE -> {
+                tell(true, "still runs as a primary: restarting it as a standby");
+                unlessOutdated(basis, database::demote);
+            }
+            case FOLLOW -> follow(basis);
+            case REWIND -> rebuild.rewind(basis);
+            case COPY -> rebuild.copy(basis);
+            case ATTACH -> setAttached(true, "follows the primary, and is attached again");
+            case DETACH -> setAttached(false, "is detached until it follows the primary");
+            case RESTART -> {
+                tell(
+                        true,
+                        basis.own().has(Flag.RESTORE_HANGS)
+                                ? "waits for a restore_command that does not return: restarting it without the archive"
+                                : "cannot replay the primary's WAL with its settings: restarting it with the primary's values");
+                unlessOutdated(basis, () -> database.restart(basis.own()));
+            }
+            case CHECKPOINT -> {
+                try {
+                    database.checkpoint();
+                } catch (SessionException e) {
+                    throw StepFailure.of(e);
+                }
+            }
+            case TERMINATE -> terminate();
+        }
+    }
+
+    /// A stalled primary is better than none, so it is terminated only if a standby can take over.
+    private void terminate() throws StepFailure {
+        Forecast forecast = databases.forecast(databases.lookAtAll().values(), false);
+        if (!forecast.isReady()) {
+            throw new StepFailure(
+                    Trouble.Code.WAL_STALLED,
+                    "it cannot commit, because writes to pg_wal do not complete, and no standby can replace it: "
+                            + forecast.obstacle(),
+                    "check the storage");
+        }
+        tell(
+                true,
+                "has been unable to write WAL for longer than replication_stall_timeout: terminating it");
+        database.change(() -> database.server().terminate());
+    }
+
+    /// Removes the temporary settings of its last start once they have served, whoever has started it. A standby that was
+    /// started without its archive gets it back early if the primary no longer has the WAL that it needs.
+    ///
+    /// @param history the WAL of the primary, as far as it is known
+    void removeStartOverrides(Report own, WalHistory history) {
+        boolean needsArchive =
+                (own.is(Report.State.STANDBY) || own.is(Report.State.STARTING))
+                        && !own.has(Flag.ISOLATED)
+                        && history.isGoneFor(own);
+        if (!(own.answers() || needsArchive) || database.local().isEmpty()) {
+            return;
+        }
+        try {
+            database.change(() -> {
+                database.server().tidyAfterStart();
+                if (own.receiver().streams()) {
+                    database.server().endHoldBack();
+                }
+                if (needsArchive || own.is(Report.State.PRIMARY) || own.receiver().streams()) {
+                    database.server().restoreArchiveAccess();
+                }
+            });
+        } catch (StepFailure e) {
+            LOG.debug("the next round removes the temporary settings of backend {}", backend, e);
+        }
+    }
+
+    /// Adapts the synchronization of logical replication slots to the server's role.
+    void keepFailoverSlots(ClusterView view, Basis basis) {
+        Report own = basis.own();
+        boolean isPrimary = own.is(Report.State.PRIMARY) && view.primary() == backend;
+        if (own.server().version() < LogicalSlots.FAILOVER_SINCE
+                || !view.inTouch()
+                || !(isPrimary || own.streamsFrom(view.primary()))) {
+            return;
+        }
+        FailoverSlots slots = database.failoverSlots();
+        String wanted = isPrimary ? LogicalSlots.standbySlots(own, view, databases.limits()) : "";
+        try {
+            unlessOutdated(basis, () -> slots.waitFor(own, wanted));
+            if (LogicalSlots.blocksSynchronization(own) && !cluster.isInMaintenance()) {
+                for (String name : LogicalSlots.takenOver(own, databases.look(view.primary()))) {
+                    unlessOutdated(basis, () -> slots.drop(name));
+                    tell(
+                            false,
+                            "has dropped its failover slot "
+                                    + name
+                                    + ", which the new primary has taken over");
+                }
+            }
+        } catch (StepFailure e) {
+            LOG.debug("the next round adapts the failover slots of backend {}", backend, e);
+        }
+    }
+
+    /// A failover that has begun meanwhile has other plans for the database.
+    void unlessOutdated(Basis basis, Database.Change change) throws StepFailure {
+        database.change(() -> {
+            if (database.failoverOrders() == basis.failoverOrders()) {
+                change.make();
+            }
+        });
+    }
+
+    void start(boolean mayResume) throws StepFailure {
+        try {
+            database.server().start(mayResume);
+        } catch (IOException e) {
+            throw new StepFailure(
+                    Trouble.Code.START_FAILED,
+                    "it does not start: " + e.getMessage(),
+                    "see PostgreSQL's log there; if its files are damaged: pgwatchdog database copy "
+                            + backend);
+        }
+    }
+
+    private void follow(Basis basis) throws StepFailure {
+        int primary = basis.primary().backend();
+        Upstream upstream = admitted(basis);
+        Report.Receiver before = basis.own().receiver();
+        if (before.streams() && !before.slot().isEmpty() && !Slots.isOurs(before.slot())) {
+            formerSlot = before.slot();
+        }
+        if (toldSource != primary && !(before.managed() && before.source() == primary)) {
+            toldSource = primary;
+            tell(false, "is told to follow backend " + primary);
+        }
+        unlessOutdated(
+                basis,
+                () -> {
+                    database.receiveFrom(upstream);
+                    if (basis.own().has(Flag.REPLAY_BLOCKED)
+                            && basis.primary().has(Flag.COMMITS_WAIT)) {
+                        tell(
+                                true,
+                                "must stream for the primary to commit: terminating the queries that block its replay");
+                        database.terminateQueries();
+                    }
+                });
+    }
+
+    /// Gets it a slot on the primary, and tries its login there before anything is changed.
+    Upstream admitted(Basis basis) throws StepFailure {
+        int primary = basis.primary().backend();
+        Upstream upstream = database.upstream(primary, Slots.of(backend));
+        try {
+            if (database.local().isPresent()) {
+                database.server().tryLogin(upstream, basis.primary().server().version());
+            }
+        } catch (IOException e) {
+            throw new StepFailure(
+                    Trouble.Code.LOGIN_REFUSED,
+                    "it cannot log in at the primary: " + e.getMessage(),
+                    "correct the password of "
+                            + plan.user()
+                            + " (replication_password, pool_passwd) or the primary's pg_hba.conf");
+        }
+        Reply _ = databases.send(Order.of(Order.Kind.ADMIT, primary, backend)).orThrow();
+        return upstream;
+    }
+
+    /// Drops the slot that it had before, once it has let go of it.
+    void releaseFormerSlot(Report own, int primary) {
+        if (!formerSlot.isEmpty() && own.streamsFrom(primary) && own.receiver().managed()) {
+            if (databases
+                    .send(new Order(Order.Kind.DROP_SLOT, primary, -1, formerSlot, false))
+                    .succeeded()) {
+                tell(
+                        false,
+                        "has the slot "
+                                + Slots.of(backend)
+                                + " now; its former slot "
+                                + formerSlot
+                                + " is dropped");
+                formerSlot = "";
+            }
+        }
+    }
+
+    private void setAttached(boolean attached, String done) throws StepFailure {
+        Optional<String> refusal = cluster.setAttached(backend, attached);
+        if (refusal.isPresent()) {
+            throw StepFailure.of(
+                    "it cannot be " + (attached ? "attached: " : "detached: ") + refusal.get());
+        }
+        toldSource = -1;
+        tell(!attached, done);
+    }
+
+    void tell(boolean warning, String text) {
+        cluster.tell(warning, "backend " + backend + " " + text);
+    }
+}

@@ -1,0 +1,364 @@
+package org.pgwatchdog.replication;
+
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.rules.Confirmations;
+import org.pgwatchdog.replication.rules.Details;
+import org.pgwatchdog.replication.rules.Details.Flag;
+import org.pgwatchdog.replication.rules.LogicalSlots;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Slots;
+import org.pgwatchdog.replication.rules.SynchronousStandbys;
+import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.rules.WalHistory;
+import org.pgwatchdog.session.SessionException;
+
+/// Asks a running server what it is, with SQL that PostgreSQL 12 to 18 understand and that `pg_monitor` may send. Thread-safe.
+final class StatusQueries {
+    /// The startup process has replayed all that there is, and waits for more.
+    private static final String WAITS =
+            "EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup' AND wait_event IN"
+                    + " ('RecoveryWalAll', 'RecoveryWalStream', 'RecoveryRetrieveRetryInterval'%s))";
+
+    /// The checkpointer processes a reload only before these two waits. PostgreSQL 12 and 13 do not show the second.
+    private static final String CHECKPOINTER_IS_BUSY =
+            "NOT EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE backend_type = 'checkpointer'"
+                    + " AND wait_event IN ('CheckpointerMain', 'CheckpointWriteDelay'))";
+
+    /// One row for each WAL sender of a primary, or one without a sender. A standby returns no row.
+    private static final String CONFIRMATIONS =
+            """
+            SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8), pg_current_wal_flush_lsn() - '0/0',
+              current_setting('synchronous_standby_names'), %s,
+              pid, application_name, state = 'streaming', sync_priority > 0, coalesce(flush_lsn - '0/0', 0)
+            FROM (SELECT WHERE NOT pg_is_in_recovery() OFFSET 0) server LEFT JOIN pg_stat_replication ON true\
+            """
+                    .formatted(CHECKPOINTER_IS_BUSY);
+
+    private static final String SEGMENTS = "FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'";
+
+    /// The parameters that should be equal on all servers.
+    private static final List<String> SETTINGS =
+            Stream.concat(
+                            Details.LIMITS.stream(),
+                            Stream.of(
+                                    "wal_level",
+                                    "wal_log_hints",
+                                    "full_page_writes",
+                                    "track_commit_timestamp",
+                                    "shared_preload_libraries"))
+                    .toList();
+
+    /// The columns of [#REPORT]. The values of [#SETTINGS] follow.
+    private enum Column {
+        STANDBY("standby"),
+        SYSTEM_ID("(SELECT system_identifier FROM pg_control_system())"),
+        STARTED("pg_postmaster_start_time()"),
+        /// The timeline that is being written or streamed; empty for an idle standby.
+        TIMELINE(
+                """
+                CASE WHEN standby THEN (SELECT to_hex(received_tli) FROM pg_stat_wal_receiver
+                  WHERE status = 'streaming' AND received_tli > 0) ELSE left(pg_walfile_name(pg_current_wal_lsn()), 8) END\
+                """),
+        CHECKPOINT_TIMELINE("(SELECT timeline_id FROM pg_control_checkpoint())"),
+        POSITION("position - '0/0'"),
+        REPLAYED("coalesce(CASE WHEN standby THEN pg_last_wal_replay_lsn() END, position) - '0/0'"),
+        VERSION("current_setting('server_version_num')::int / 10000"),
+        SYNCHRONOUS_NAMES("current_setting('synchronous_standby_names')"),
+        CONNINFO("current_setting('primary_conninfo')"),
+        SLOT("current_setting('primary_slot_name')"),
+        ACTIVITY(
+                """
+                CASE WHEN NOT standby THEN 'ABSENT' ELSE coalesce(
+                  (SELECT CASE status WHEN 'streaming' THEN 'STREAMING' ELSE 'BUSY' END FROM pg_stat_wal_receiver),
+                  CASE WHEN pg_last_wal_receive_lsn() IS NOT NULL OR %s THEN 'ABSENT' ELSE 'BUSY' END) END\
+                """
+                        .formatted(WAITS.formatted(""))),
+        SLOTS(
+                """
+                (SELECT string_agg(concat_ws(' ', slot_name, active, greatest(position - restart_lsn, 0),
+                    coalesce(to_jsonb(s) ->> 'wal_status' = 'lost', false)), ',' ORDER BY slot_name)
+                  FROM pg_replication_slots s WHERE slot_type = 'physical' AND NOT temporary)\
+                """),
+        /// A synchronized slot is temporary until it can be used after a promotion.
+        LOGICAL_SLOTS(
+                """
+                (SELECT string_agg(concat_ws(' ', slot_name, active, coalesce(to_jsonb(s) ->> 'failover' = 'true', false),
+                    coalesce(to_jsonb(s) ->> 'synced' = 'true', false)), ',' ORDER BY slot_name)
+                FROM pg_replication_slots s WHERE slot_type = 'logical' AND NOT temporary
+                    AND to_jsonb(s) ->> 'invalidation_reason' IS NULL AND to_jsonb(s) ->> 'wal_status' IS DISTINCT FROM 'lost')\
+                """),
+        PAUSED("CASE WHEN standby THEN pg_is_wal_replay_paused() END"),
+        DELAYED("standby AND current_setting('recovery_min_apply_delay') <> '0'"),
+        COMMITS_LOCALLY("current_setting('synchronous_commit') IN ('off', 'local')"),
+        CONFIRMING_STANDBYS(
+                "(SELECT count(*) FROM pg_stat_get_wal_senders() WHERE sync_state IN ('sync', 'quorum'))"),
+        CHECKPOINTER_BUSY("standby AND " + CHECKPOINTER_IS_BUSY),
+        /// The names of flags, by what the server's processes wait for.
+        WAITING(
+                """
+                (SELECT string_agg(DISTINCT CASE
+                    WHEN backend_type = 'startup' THEN CASE WHEN wait_event_type IN ('Lock', 'BufferPin')
+                      OR wait_event LIKE 'RecoveryConflict%' THEN 'REPLAY_BLOCKED' END
+                    WHEN standby THEN NULL
+                    WHEN lower(wait_event) IN ('walwrite', 'walwritelock', 'walsync', 'walinitwrite', 'walinitsync') THEN 'WRITING_WAL'
+                    WHEN wait_event = 'SyncRep' AND state_change < now() - interval '2 s' THEN 'COMMITS_WAIT' END, ',')
+                  FROM pg_stat_get_activity(NULL))\
+                """);
+
+        private final String expression;
+
+        Column(String expression) {
+            this.expression = expression;
+        }
+
+        String of(List<String> row) {
+            return row.get(COLUMNS.indexOf(this));
+        }
+
+        long number(List<String> row) {
+            return Long.parseLong(of(row));
+        }
+
+        boolean isTrue(List<String> row) {
+            return of(row).equals("t");
+        }
+    }
+
+    private static final List<Column> COLUMNS = List.of(Column.values());
+
+    private static final String REPORT =
+            Stream.concat(
+                            COLUMNS.stream().map(column -> column.expression),
+                            SETTINGS.stream().map(name -> "current_setting('" + name + "')"))
+                    .collect(Collectors.joining(", ", "SELECT ", " "))
+                    .concat(
+                            """
+                            FROM (SELECT standby, CASE WHEN standby THEN greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
+                                ELSE pg_current_wal_flush_lsn() END AS position
+                              FROM (SELECT pg_is_in_recovery() AS standby OFFSET 0) role OFFSET 0) server\
+                            """);
+
+    private static final String OLDEST =
+            "SELECT min(right(name, 16)), (SELECT setting FROM pg_settings WHERE name = 'wal_segment_size') "
+                    + SEGMENTS;
+
+    /// A reply stays small; a standby that is more timelines behind is rewound.
+    private static final int TIMELINES_MAX = 256;
+
+    private final ReplicationPlan plan;
+    private final int backend;
+    private final Sql sql;
+    private final IntFunction<String> managedConninfo;
+    private final ServerTimelines timelines;
+    private final ConfigurationCheck configuration;
+
+    /// @param managedConninfo the `primary_conninfo` that pgwatchdog would give it, by the number of its source
+    StatusQueries(ReplicationPlan plan, int backend, Sql sql, IntFunction<String> managedConninfo) {
+        this.plan = plan;
+        this.backend = backend;
+        this.sql = sql;
+        this.managedConninfo = managedConninfo;
+        this.timelines = new ServerTimelines(sql);
+        this.configuration = new ConfigurationCheck(sql);
+    }
+
+    int backend() {
+        return backend;
+    }
+
+    /// A report in which nothing is from an earlier one.
+    Report freshReport() throws SessionException {
+        configuration.forget();
+        return report();
+    }
+
+    Report report() throws SessionException {
+        List<String> row = sql.ask(REPORT).getFirst();
+        timelines.serverStartedAt(Column.STARTED.of(row));
+        boolean standby = Column.STANDBY.isTrue(row);
+        String conninfo = standby ? Column.CONNINFO.of(row) : "";
+        int source = plan.sourceOf(conninfo);
+        String slot = standby ? Column.SLOT.of(row) : "";
+        boolean managed =
+                source >= 0
+                        && conninfo.equals(managedConninfo.apply(source))
+                        && slot.equals(Slots.of(backend));
+        long timeline = timeline(row);
+        return new Report(
+                backend,
+                standby ? Report.State.STANDBY : Report.State.PRIMARY,
+                Column.SYSTEM_ID.of(row),
+                new WalPosition(timeline, Column.POSITION.number(row)),
+                new Report.Server(
+                        (int) Column.VERSION.number(row),
+                        Column.REPLAYED.number(row),
+                        new Report.Receiver(
+                                source,
+                                Report.Activity.valueOf(Column.ACTIVITY.of(row)),
+                                slot,
+                                managed),
+                        Column.SYNCHRONOUS_NAMES.of(row),
+                        slots(Column.SLOTS.of(row))),
+                Trouble.NONE,
+                configuration.addTo(details(row, timeline)));
+    }
+
+    private long timeline(List<String> row) throws SessionException {
+        long lsn = Column.POSITION.number(row);
+        if (!Column.TIMELINE.of(row).isEmpty()) {
+            long current = hex(Column.TIMELINE.of(row));
+            return Column.STANDBY.isTrue(row) ? timelines.at(lsn, current) : current;
+        }
+        List<String> found = sql.ask(candidates(lsn - 1)).getFirst();
+        WalPosition recorded = Collections.max(List.of(position(found, 0), position(found, 2)));
+        return timelines.ofIdleStandby(
+                lsn, words(found.get(4)).map(StatusQueries::hex).toList(), recorded);
+    }
+
+    /// Asks for the positions in `pg_control`, and for the timelines that have a segment with the byte at this LSN.
+    private static String candidates(long lsn) {
+        return """
+        SELECT timeline_id, checkpoint_lsn - '0/0', min_recovery_end_timeline, min_recovery_end_lsn - '0/0',
+          (SELECT string_agg(left(name, 8), ',' ORDER BY name DESC) %s AND right(name, 16) =
+            '%08X' || upper(lpad(to_hex(%s / pg_size_bytes(current_setting('wal_segment_size'))), 8, '0')))
+        FROM pg_control_checkpoint(), pg_control_recovery()\
+        """
+                .formatted(SEGMENTS, lsn >>> 32, lsn & 0xFFFFFFFFL);
+    }
+
+    private static WalPosition position(List<String> row, int column) {
+        return new WalPosition(
+                Long.parseLong(row.get(column)), Long.parseLong(row.get(column + 1)));
+    }
+
+    private Details details(List<String> row, long timeline) throws SessionException {
+        boolean primary = !Column.STANDBY.isTrue(row);
+        Set<Flag> flags = EnumSet.noneOf(Flag.class);
+        words(Column.WAITING.of(row)).map(Flag::valueOf).forEach(flags::add);
+        if (Column.PAUSED.isTrue(row)) {
+            flags.add(Flag.REPLAY_PAUSED);
+        }
+        if (Column.DELAYED.isTrue(row)) {
+            flags.add(Flag.DELAYED);
+        }
+        if (Column.CHECKPOINTER_BUSY.isTrue(row)) {
+            flags.add(Flag.CHECKPOINTER_BUSY);
+        }
+        if (Column.COMMITS_LOCALLY.isTrue(row)) {
+            flags.add(Flag.COMMITS_LOCALLY);
+        } else if (primary
+                && Column.CONFIRMING_STANDBYS.number(row)
+                        < SynchronousStandbys.of(Column.SYNCHRONOUS_NAMES.of(row)).count()) {
+            flags.add(Flag.COMMITS_WAIT);
+        }
+        if (primary && Column.CHECKPOINT_TIMELINE.number(row) != timeline) {
+            flags.add(Flag.CHECKPOINT_DUE);
+        }
+        Map<String, String> settings = new TreeMap<>();
+        for (String name : SETTINGS) {
+            settings.put(name, row.get(COLUMNS.size() + SETTINGS.indexOf(name)));
+        }
+        return new Details(
+                timelines.history(timeline),
+                plan.sourceOf(Column.CONNINFO.of(row)),
+                List.copyOf(flags),
+                settings,
+                List.of(),
+                logicalSlots(Column.LOGICAL_SLOTS.of(row)));
+    }
+
+    private static List<LogicalSlots.Slot> logicalSlots(String text) {
+        return words(text)
+                .limit(LogicalSlots.REPORTED_MAX)
+                .map(slot -> slot.split(" ", -1))
+                .map(words ->
+                        new LogicalSlots.Slot(
+                                words[0],
+                                words[1].equals("t"),
+                                words[2].equals("t"),
+                                words[3].equals("t")))
+                .toList();
+    }
+
+    private static Stream<String> words(String list) {
+        return Stream.of(list.split(",", -1)).filter(word -> !word.isEmpty());
+    }
+
+    private static List<Report.Slot> slots(String text) {
+        return words(text)
+                .map(slot -> slot.split(" ", -1))
+                .map(words ->
+                        new Report.Slot(
+                                words[0],
+                                words[1].equals("t"),
+                                Long.parseLong(words[2]),
+                                words[3].equals("t")))
+                .toList();
+    }
+
+    /// How the commits of a primary are being confirmed; empty for a standby.
+    Optional<Confirmations> confirmations() throws SessionException {
+        List<List<String>> rows = sql.ask(CONFIRMATIONS);
+        List<Confirmations.Sender> senders =
+                rows.stream()
+                        .filter(row -> !row.get(4).isEmpty())
+                        .map(row ->
+                                new Confirmations.Sender(
+                                        plan.backendNamed(row.get(5)),
+                                        row.get(6).equals("t"),
+                                        row.get(7).equals("t"),
+                                        Long.parseLong(row.get(8))))
+                        .toList();
+        return rows.stream()
+                .findFirst()
+                .map(row ->
+                        new Confirmations(
+                                hex(row.get(0)),
+                                Long.parseLong(row.get(1)),
+                                row.get(2),
+                                row.get(3).equals("t"),
+                                senders));
+    }
+
+    /// The log of a primary on this timeline.
+    WalHistory history(long timeline) throws SessionException {
+        List<WalPosition> ends = timelines.history(timeline);
+        List<String> oldest = sql.ask(OLDEST).getFirst();
+        // The name of a file: its number within four gigabytes, after the number of those.
+        long offset =
+                (hex(oldest.get(0).substring(0, 8)) << 32)
+                        + hex(oldest.get(0).substring(8)) * Long.parseLong(oldest.get(1));
+        return new WalHistory(
+                ends.subList(Math.max(0, ends.size() - TIMELINES_MAX), ends.size()), offset);
+    }
+
+    private static long hex(String digits) {
+        return Long.parseLong(digits, 16);
+    }
+
+    /// Whether a standby has replayed all that it has received, but for a last record that is not whole, or for what it
+    /// delays on purpose. A promotion takes no time then.
+    boolean hasReplayedAll() throws SessionException {
+        return isTrue(
+                "SELECT pg_last_wal_replay_lsn() >= pg_last_wal_receive_lsn() OR "
+                        + WAITS.formatted(", 'RecoveryApplyDelay'"));
+    }
+
+    boolean isPrimary() throws SessionException {
+        return isTrue("SELECT NOT pg_is_in_recovery()");
+    }
+
+    private boolean isTrue(String query) throws SessionException {
+        return sql.ask(query).getFirst().getFirst().equals("t");
+    }
+}

@@ -1,0 +1,104 @@
+package org.pgwatchdog.simulator;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.pgwatchdog.core.StepwiseCore;
+import org.pgwatchdog.core.Watchdog;
+import org.pgwatchdog.core.effect.Effect;
+import org.pgwatchdog.core.event.Event;
+import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.core.model.MonotonicTime;
+import org.pgwatchdog.core.model.VoterMemory;
+import org.pgwatchdog.core.model.WatchdogConfig;
+import org.pgwatchdog.core.rules.SafetyRules;
+
+/// The three methods of a watchdog core that the simulator calls. The interface lets tests replace the core by a
+/// deliberately broken one, which the simulator must detect.
+///
+/// @param <E> its events
+/// @param <F> its effects
+/// @param <S> its snapshots
+interface SimulatedCore<E, F, S> extends StepwiseCore<E, F> {
+    S snapshot(MonotonicTime now);
+
+    /// Creates the core for one process of a node.
+    @FunctionalInterface
+    interface Maker {
+        SimulatedCore<Event, Effect, ClusterSnapshot> make(
+                WatchdogConfig config, int firstCommandId, VoterMemory memory);
+    }
+
+    /// The real core.
+    static SimulatedCore<Event, Effect, ClusterSnapshot> real(
+            WatchdogConfig config, int firstCommandId, VoterMemory memory) {
+        Watchdog watchdog = new Watchdog(config, firstCommandId, memory);
+        return of(watchdog, watchdog::snapshot);
+    }
+
+    /// The real core with other safety rules.
+    static Maker with(SafetyRules rules) {
+        return (config, firstCommandId, memory) -> {
+            Watchdog watchdog = new Watchdog(config, firstCommandId, memory, rules);
+            return of(watchdog, watchdog::snapshot);
+        };
+    }
+
+    static <E, F, S> SimulatedCore<E, F, S> of(
+            StepwiseCore<E, F> core, Function<MonotonicTime, S> snapshots) {
+        return new SimulatedCore<>() {
+            @Override
+            public List<F> step(MonotonicTime now, E event) {
+                return core.step(now, event);
+            }
+
+            @Override
+            public MonotonicTime deadline() {
+                return core.deadline();
+            }
+
+            @Override
+            public S snapshot(MonotonicTime now) {
+                return snapshots.apply(now);
+            }
+        };
+    }
+
+    /// A core that reports each of its steps to `watcher`.
+    static <E, F, S> SimulatedCore<E, F, S> watched(
+            SimulatedCore<E, F, S> core, Consumer<Replay.Step<E, F>> watcher) {
+        return new Decorated<>(core) {
+            @Override
+            public List<F> step(MonotonicTime now, E event) {
+                List<F> effects = core.step(now, event);
+                watcher.accept(new Replay.Step<>(now, event, Optional.of(effects)));
+                return effects;
+            }
+        };
+    }
+
+    /// Does what another core does; subclasses differ in some steps.
+    abstract class Decorated<E, F, S> implements SimulatedCore<E, F, S> {
+        final SimulatedCore<E, F, S> real;
+
+        Decorated(SimulatedCore<E, F, S> real) {
+            this.real = real;
+        }
+
+        @Override
+        public List<F> step(MonotonicTime now, E event) {
+            return real.step(now, event);
+        }
+
+        @Override
+        public MonotonicTime deadline() {
+            return real.deadline();
+        }
+
+        @Override
+        public S snapshot(MonotonicTime now) {
+            return real.snapshot(now);
+        }
+    }
+}

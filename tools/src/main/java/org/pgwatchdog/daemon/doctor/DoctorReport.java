@@ -1,0 +1,105 @@
+package org.pgwatchdog.daemon.doctor;
+
+import com.google.gson.JsonArray;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalInt;
+import org.pgwatchdog.daemon.doctor.check.CheckFinding;
+import org.pgwatchdog.daemon.doctor.check.Result;
+import org.pgwatchdog.daemon.json.JsonIn;
+import org.pgwatchdog.daemon.json.JsonOut;
+
+/// The findings as a table for people and as JSON for programs. Pure.
+///
+/// @param findings in the order of the report
+public record DoctorReport(List<CheckFinding> findings) {
+    private static final String REMEDY_INDENT = " ".repeat(40);
+
+    public DoctorReport {
+        findings = List.copyOf(findings);
+    }
+
+    /// Reads the result of [#json].
+    public static DoctorReport parse(JsonArray array) {
+        return new DoctorReport(array.asList().stream().map(JsonIn::of).map(DoctorReport::finding).toList());
+    }
+
+    private static CheckFinding finding(JsonIn json) {
+        return new CheckFinding(
+                json.text("id"),
+                Result.of(json.text("result")),
+                json.optional("code", json::whole).map(OptionalInt::of).orElse(OptionalInt.empty()),
+                json.text("finding"),
+                json.text("remedy"),
+                Duration.ofMillis(json.wholeLong("ms")));
+    }
+
+    /// This report with an additional finding at the beginning.
+    public DoctorReport after(CheckFinding first) {
+        var all = new ArrayList<CheckFinding>(List.of(first));
+        all.addAll(findings);
+        return new DoctorReport(all);
+    }
+
+    /// Whether no check failed; warnings do not matter.
+    public boolean passed() {
+        return count(Result.FAIL) == 0;
+    }
+
+    /// The table: one line per finding, with the remedy below it, and a summary at the end.
+    public String table(Duration took) {
+        var text = new StringBuilder();
+        row(text, "CHECK", "RESULT", "CODE", "FINDING");
+        for (CheckFinding one : findings) {
+            row(
+                    text,
+                    one.check(),
+                    one.result().word(),
+                    one.code().isPresent() ? Integer.toString(one.code().getAsInt()) : "",
+                    one.text());
+            if (!one.remedy().isEmpty()) {
+                text.append(REMEDY_INDENT).append("-> ").append(one.remedy()).append('\n');
+            }
+        }
+        text.append('\n')
+                .append(count(Result.OK))
+                .append(" ok, ")
+                .append(count(Result.WARN))
+                .append(" warn, ")
+                .append(count(Result.FAIL))
+                .append(" FAIL, ")
+                .append(count(Result.SKIPPED))
+                .append(" skipped in ")
+                .append(String.format(Locale.ROOT, "%.1f s", took.toMillis() / 1e3));
+        return text.toString();
+    }
+
+    /// A JSON array of objects with `id`, `result`, `code`, `finding`, `remedy` and `ms`.
+    public String json() {
+        return JsonOut.element(findings.stream().map(DoctorReport::json).toList()).toString();
+    }
+
+    private static JsonOut json(CheckFinding one) {
+        return new JsonOut()
+                .put("id", one.check())
+                .put("result", one.result().word())
+                .put("code", one.code())
+                .put("finding", one.text())
+                .put("remedy", one.remedy())
+                .put("ms", one.took().toMillis());
+    }
+
+    private long count(Result result) {
+        return findings.stream().filter(one -> one.result() == result).count();
+    }
+
+    private static void row(
+            StringBuilder text, String check, String result, String code, String finding) {
+        text.append(
+                        String.format(Locale.ROOT, "%-24s%-10s%-6s%s", check, result, code, finding)
+                                .stripTrailing())
+                .append('\n');
+    }
+}

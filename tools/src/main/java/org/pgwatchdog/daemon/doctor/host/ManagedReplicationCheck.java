@@ -1,0 +1,157 @@
+package org.pgwatchdog.daemon.doctor.host;
+
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.pgwatchdog.bridge.conf.BridgeSettings;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.daemon.client.Status;
+import org.pgwatchdog.daemon.doctor.check.CheckFinding;
+import org.pgwatchdog.daemon.placement.BackendHosts;
+import org.pgwatchdog.daemon.replication.ReplicationWiring;
+import org.pgwatchdog.daemon.wiring.UserFiles;
+import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.Prerequisites;
+import org.pgwatchdog.replication.ReplicationPlan;
+
+/// `replication`: the PostgreSQL of this host can follow each of the others and be rewound, and no backend needs an operator.
+record ManagedReplicationCheck(WatchdogSettings settings, DaemonView daemon) {
+    List<CheckFinding> look() {
+        ReplicationPlan plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
+        Optional<Status> status = daemon.status();
+        List<CheckFinding> findings =
+                new ArrayList<>(status.map(ManagedReplicationCheck::troubles).orElse(List.of()));
+        Map<Integer, LocalServer> servers = ReplicationWiring.serversOf(settings);
+        for (BridgeSettings.Backend backend : settings.bridge().backends()) {
+            if (backend.isUsed()
+                    && backend.dataDirectory().isEmpty()
+                    && BackendHosts.nodesBeside(backend, settings)
+                            .equals(Set.of(settings.cluster().localId()))) {
+                findings.add(
+                        fail(
+                                "backend "
+                                        + backend.id()
+                                        + " is on this host, but backend_data_directory"
+                                        + backend.id()
+                                        + " is not set",
+                                "pgwatchdog setup"));
+            }
+        }
+        servers.forEach((backend, server) -> findings.addAll(look(plan, backend, server, status)));
+        return okIfNone(
+                findings,
+                servers.isEmpty()
+                        ? "no backend is on this host"
+                        : "the PostgreSQL of this host can follow the others, and be rewound");
+    }
+
+    /// What the running daemon knows of all backends.
+    static List<CheckFinding> troubles(Status status) {
+        List<CheckFinding> findings = new ArrayList<>();
+        for (Status.Backend backend : status.backends()) {
+            backend.trouble()
+                    .map(trouble ->
+                            warn(
+                                    "backend " + backend.id() + ": " + trouble.cause(),
+                                    trouble.remedy()))
+                    .ifPresent(findings::add);
+        }
+        return findings;
+    }
+
+    private List<CheckFinding> look(
+            ReplicationPlan plan, int backend, LocalServer server, Optional<Status> status) {
+        String name = "backend " + backend;
+        List<CheckFinding> findings = new ArrayList<>();
+        try {
+            Prerequisites needs = new Prerequisites(plan, backend, server);
+            for (Prerequisites.Lack lack : needs.lacks(false)) {
+                findings.add(
+                        fail(
+                                name + " lacks " + lack.line() + " (" + lack.reason() + ")",
+                                lack.place() == Prerequisites.Place.ELSEWHERE
+                                        ? "correct that by hand"
+                                        : "pgwatchdog setup --edit-postgresql"
+                                                + (lack.place() == Prerequisites.Place.ROLE
+                                                        ? ", on the primary's host"
+                                                        : "")));
+            }
+            recommendation(name, needs.recommendations()).ifPresent(findings::add);
+            List<Integer> others =
+                    plan.members().stream()
+                            .map(ReplicationPlan.Member::backend)
+                            .filter(other -> other != backend)
+                            .toList();
+            // At the same time, because a host that is off takes seconds.
+            Task.each(
+                            "doctor-login",
+                            others,
+                            others.size(),
+                            other -> login(plan, needs, name, other))
+                    .forEach(problem -> problem.ifPresent(findings::add));
+            OptionalInt bare = withoutDaemon(status);
+            if (bare.isPresent() && !needs.isSuperuser()) {
+                findings.add(
+                        fail(
+                                "no pgwatchdog runs beside backend "
+                                        + bare.getAsInt()
+                                        + ", and "
+                                        + plan.user()
+                                        + " may not promote it or make it follow by SQL",
+                                "on the primary: ALTER ROLE " + plan.user() + " SUPERUSER"));
+            }
+        } catch (IOException e) {
+            findings.add(
+                    fail(
+                            name + " cannot be asked over its socket: " + e.getMessage(),
+                            "start it, and let the owner of its files in: 'local all postgres peer' in pg_hba.conf"));
+        }
+        return findings;
+    }
+
+    private static Optional<CheckFinding> recommendation(
+            String name, List<Prerequisites.Lack> lacks) {
+        String lines =
+                lacks.stream().map(Prerequisites.Lack::line).collect(Collectors.joining(", "));
+        return lacks.stream()
+                .findFirst()
+                .map(first ->
+                        warn(
+                                name + " should have " + lines + " (" + first.reason() + ")",
+                                "pgwatchdog setup --edit-postgresql"));
+    }
+
+    private static Optional<CheckFinding> login(
+            ReplicationPlan plan, Prerequisites needs, String name, int other) {
+        String remedy =
+                "if that one runs, correct its pg_hba.conf or the password of " + plan.user();
+        return needs.loginFailure(other)
+                .map(why -> warn(name + " could not follow backend " + other + ": " + why, remedy));
+    }
+
+    /// A backend on whose host there is no node, or only a native one.
+    private OptionalInt withoutDaemon(Optional<Status> status) {
+        Set<Integer> natives =
+                status.map(Status::nodes).orElse(List.of()).stream()
+                        .filter(Status.Node::isNative)
+                        .map(Status.Node::id)
+                        .collect(Collectors.toSet());
+        return settings.bridge().backends().stream()
+                .filter(BridgeSettings.Backend::isUsed)
+                .filter(backend ->
+                        BackendHosts.nodesBeside(backend, settings).stream()
+                                .allMatch(node -> natives.contains(node.value())))
+                .mapToInt(BridgeSettings.Backend::id)
+                .findFirst();
+    }
+}
