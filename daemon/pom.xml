@@ -28,7 +28,7 @@
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>database</artifactId></dependency>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>replication</artifactId></dependency>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>pgpool-bridge</artifactId></dependency>
-    <dependency><groupId>org.pgwatchdog</groupId><artifactId>simulator</artifactId></dependency>
+    <dependency><groupId>org.pgwatchdog</groupId><artifactId>simulator</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-base</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>

@@ -1,11 +1,12 @@
 package org.pgwatchdog.bench;
+import org.pgwatchdog.core.RecordedStep;
 
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.MonotonicTime;
-import org.pgwatchdog.simulator.Replay;
+import org.pgwatchdog.daemon.loop.Replay;
 
 /// The most messages of peers that simulated nodes have handled within a second, each for itself; heartbeats
 /// are not among them.
@@ -19,16 +20,16 @@ final class BurstCount {
     }
 
     /// Counts for one node's process.
-    Consumer<Replay.Step<Event, Effect>> ofOneLife() {
+    Consumer<RecordedStep<Event, Effect>> ofOneLife() {
         return new Life();
     }
 
-    private final class Life implements Consumer<Replay.Step<Event, Effect>> {
+    private final class Life implements Consumer<RecordedStep<Event, Effect>> {
         private MonotonicTime ends = MonotonicTime.ZERO;
         private long messages;
 
         @Override
-        public void accept(Replay.Step<Event, Effect> step) {
+        public void accept(RecordedStep<Event, Effect> step) {
             if (step.now().hasReached(ends)) {
                 ends = step.now().plus(SPAN);
                 messages = 0;

@@ -1,4 +1,5 @@
 package org.pgwatchdog.bench;
+import org.pgwatchdog.core.RecordedStep;
 
 import java.time.Duration;
 import java.util.List;
@@ -8,11 +9,11 @@ import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.model.MonotonicTime;
-import org.pgwatchdog.simulator.Replay;
+import org.pgwatchdog.daemon.loop.Replay;
 
 /// Counts the messages to peers that one simulated node sends once the start is behind it; heartbeats are not
 /// among them.
-final class MessageCount implements Consumer<Replay.Step<Event, Effect>> {
+final class MessageCount implements Consumer<RecordedStep<Event, Effect>> {
     private static final Duration START = Duration.ofMinutes(2);
 
     private @Nullable MonotonicTime counted;
@@ -21,7 +22,7 @@ final class MessageCount implements Consumer<Replay.Step<Event, Effect>> {
     private boolean leads;
 
     @Override
-    public void accept(Replay.Step<Event, Effect> step) {
+    public void accept(RecordedStep<Event, Effect> step) {
         if (counted == null) {
             counted = step.now().plus(START);
         }

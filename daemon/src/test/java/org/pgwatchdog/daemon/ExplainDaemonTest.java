@@ -22,7 +22,7 @@ import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.loop.FlightFile;
 import org.pgwatchdog.session.testing.FreePorts;
-import org.pgwatchdog.simulator.Replay;
+import org.pgwatchdog.daemon.loop.Replay;
 
 /// What whole nodes on loopback tell of a takeover, keep of it, and record of it.
 class ExplainDaemonTest {

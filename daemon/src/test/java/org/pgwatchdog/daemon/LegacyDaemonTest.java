@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.loop.FlightFile;
-import org.pgwatchdog.simulator.Replay;
+import org.pgwatchdog.daemon.loop.Replay;
 
 /// Whole nodes of the older generation: the first end-to-end path.
 class LegacyDaemonTest {

@@ -19,7 +19,7 @@ import org.pgwatchdog.itest.database.FailoverLog;
 import org.pgwatchdog.itest.database.PostgresServer;
 import org.pgwatchdog.itest.database.WriteProbe;
 import org.pgwatchdog.itest.net.Await;
-import org.pgwatchdog.simulator.Replay;
+import org.pgwatchdog.daemon.loop.Replay;
 
 /// Two hosts and a witness store in S3.
 @Order(Turn.LAST)

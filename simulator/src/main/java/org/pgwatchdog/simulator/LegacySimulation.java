@@ -1,4 +1,5 @@
 package org.pgwatchdog.simulator;
+import org.pgwatchdog.core.RecordedStep;
 
 import java.io.PrintStream;
 import java.time.Duration;
@@ -208,7 +209,7 @@ public final class LegacySimulation {
         /// Called when a node's process starts, with the arguments of its core.
         ///
         /// @return receives each step of the core
-        Consumer<Replay.Step<LegacyEvent, LegacyEffect>> begins(
+        Consumer<RecordedStep<LegacyEvent, LegacyEffect>> begins(
                 LegacyConfig config, MonotonicTime origin, WallTime wallAtOrigin);
     }
 

@@ -1,4 +1,5 @@
 package org.pgwatchdog.simulator;
+import org.pgwatchdog.core.RecordedStep;
 
 import java.util.List;
 import java.util.Optional;
@@ -67,12 +68,12 @@ interface SimulatedCore<E, F, S> extends StepwiseCore<E, F> {
 
     /// A core that reports each of its steps to `watcher`.
     static <E, F, S> SimulatedCore<E, F, S> watched(
-            SimulatedCore<E, F, S> core, Consumer<Replay.Step<E, F>> watcher) {
+            SimulatedCore<E, F, S> core, Consumer<RecordedStep<E, F>> watcher) {
         return new Decorated<>(core) {
             @Override
             public List<F> step(MonotonicTime now, E event) {
                 List<F> effects = core.step(now, event);
-                watcher.accept(new Replay.Step<>(now, event, Optional.of(effects)));
+                watcher.accept(new RecordedStep<>(now, event, Optional.of(effects)));
                 return effects;
             }
         };

@@ -1,4 +1,5 @@
 package org.pgwatchdog.simulator;
+import org.pgwatchdog.core.RecordedStep;
 
 import java.io.PrintStream;
 import java.time.Duration;
@@ -57,7 +58,7 @@ public final class Simulation {
         /// Called when a node's process starts, with the arguments of its core.
         ///
         /// @return receives each step of the core
-        Consumer<Replay.Step<Event, Effect>> begins(
+        Consumer<RecordedStep<Event, Effect>> begins(
                 WatchdogConfig config, int firstCommandId, VoterMemory memory);
     }
 

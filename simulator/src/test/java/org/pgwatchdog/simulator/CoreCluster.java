@@ -1,4 +1,5 @@
 package org.pgwatchdog.simulator;
+import org.pgwatchdog.core.RecordedStep;
 
 import java.time.Duration;
 import java.util.List;
@@ -125,7 +126,7 @@ public final class CoreCluster {
             this.core = core;
         }
 
-        private void stepped(Replay.Step<Event, Effect> step) {
+        private void stepped(RecordedStep<Event, Effect> step) {
             if (life == null) {
                 life = host.life().orElseThrow();
                 effects = drivers.apply(this);

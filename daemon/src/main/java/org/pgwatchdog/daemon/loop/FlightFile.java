@@ -1,4 +1,5 @@
 package org.pgwatchdog.daemon.loop;
+import org.pgwatchdog.core.RecordedStep;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -16,7 +17,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.pgwatchdog.core.StepwiseCore;
 import org.pgwatchdog.core.model.MonotonicTime;
-import org.pgwatchdog.simulator.Replay;
 
 /// A parsed dump of the [FlightRecorder].
 ///
@@ -29,7 +29,7 @@ import org.pgwatchdog.simulator.Replay;
 public record FlightFile<E, F>(
         JsonObject about,
         StepwiseCore<E, F> core,
-        List<Replay.Step<E, F>> steps,
+        List<RecordedStep<E, F>> steps,
         Set<String> unrecorded) {
     /// Maximum size of a dump that can be read. Each line must fit into memory.
     private static final long DUMP_BYTES_MAX = 256L << 20;
@@ -73,7 +73,7 @@ public record FlightFile<E, F>(
     private static <E, F> FlightFile<E, F> read(
             JsonObject header, FlightOrigin<E, F> origin, BufferedReader lines) throws IOException {
         StepwiseCore<E, F> core = coreOf(header, origin);
-        List<Replay.Step<E, F>> steps = new ArrayList<>();
+        List<RecordedStep<E, F>> steps = new ArrayList<>();
         Set<String> unrecorded = new TreeSet<>();
         String line = lines.readLine();
         while (line != null) {
@@ -105,7 +105,7 @@ public record FlightFile<E, F>(
         return origin.newCore();
     }
 
-    private static <E, F> Replay.Step<E, F> step(
+    private static <E, F> RecordedStep<E, F> step(
             JsonObject line, FlightOrigin<E, F> origin, Set<String> unrecorded) {
         Optional<List<F>> effects = Optional.empty();
         if (line.has("effects")) {
@@ -117,7 +117,7 @@ public record FlightFile<E, F>(
             }
             effects = Optional.of(List.copyOf(read));
         }
-        return new Replay.Step<>(
+        return new RecordedStep<>(
                 new MonotonicTime(line.get("now").getAsLong()),
                 origin.events().cast(FlightFormat.read(line.get("event"), origin.events())),
                 effects);

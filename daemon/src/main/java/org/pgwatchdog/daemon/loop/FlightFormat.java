@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.daemon.json.JsonOut;
-import org.pgwatchdog.simulator.Replay;
 
 /// Converts the core's values (events, effects and everything in them) to JSON and back.
 ///

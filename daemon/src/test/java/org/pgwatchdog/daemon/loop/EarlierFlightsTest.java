@@ -1,4 +1,5 @@
 package org.pgwatchdog.daemon.loop;
+import org.pgwatchdog.core.RecordedStep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +15,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.message.PeerMessage;
-import org.pgwatchdog.simulator.Replay;
 
 /// Dumps that the first release has written, with checkpoints, are opened and lived through. Where today's core decides
 /// differently, the replay says so.
@@ -74,7 +74,7 @@ class EarlierFlightsTest {
     /// Lives through all steps, also after one that has other effects today.
     private static <E, F> long effectsOf(FlightFile<E, F> flight) {
         long effects = 0;
-        for (Replay.Step<E, F> step : flight.steps()) {
+        for (RecordedStep<E, F> step : flight.steps()) {
             effects += flight.core().step(step.now(), step.event()).size();
         }
         return effects;

@@ -1,4 +1,5 @@
 package org.pgwatchdog.daemon.loop;
+import org.pgwatchdog.core.RecordedStep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,7 +27,6 @@ import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.VoterMemory;
 import org.pgwatchdog.daemon.Samples;
-import org.pgwatchdog.simulator.Replay;
 
 /// What the recorder writes, a core can live through again.
 class FlightReplayTest {
@@ -73,15 +73,15 @@ class FlightReplayTest {
 
     @Test
     void anEffectTooFewOrTooManyIsADifference() throws IOException {
-        List<Replay.Step<Event, Effect>> fewer = new ArrayList<>();
+        List<RecordedStep<Event, Effect>> fewer = new ArrayList<>();
         for (CoreLoop.Step<Event, Effect> step : recorded(10_000).steps()) {
-            fewer.add(new Replay.Step<>(step.now(), step.event(), Optional.of(step.effects())));
+            fewer.add(new RecordedStep<>(step.now(), step.event(), Optional.of(step.effects())));
         }
-        Replay.Step<Event, Effect> first = fewer.getFirst();
+        RecordedStep<Event, Effect> first = fewer.getFirst();
         List<Effect> effects = first.effects().orElseThrow();
         fewer.set(
                 0,
-                new Replay.Step<>(
+                new RecordedStep<>(
                         first.now(),
                         first.event(),
                         Optional.of(effects.subList(0, effects.size() - 1))));

@@ -1,4 +1,5 @@
 package org.pgwatchdog.daemon.loop;
+import org.pgwatchdog.core.RecordedStep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pgwatchdog.simulator.Profile;
-import org.pgwatchdog.simulator.Replay;
 import org.pgwatchdog.simulator.Simulation;
 import org.pgwatchdog.simulator.SimulationOptions;
 
@@ -58,7 +58,7 @@ class SimulatedFlightsTest {
         return options;
     }
 
-    static <E, F> Consumer<Replay.Step<E, F>> recorderIn(
+    static <E, F> Consumer<RecordedStep<E, F>> recorderIn(
             List<FlightRecorder<?, ?>> lives, FlightOrigin<E, F> origin, int kept) {
         FlightRecorder<E, F> recorder = new FlightRecorder<>(origin, kept);
         lives.add(recorder);

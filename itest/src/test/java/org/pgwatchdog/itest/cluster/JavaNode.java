@@ -22,7 +22,7 @@ import org.pgwatchdog.daemon.loop.FlightFile;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Netns;
-import org.pgwatchdog.simulator.Replay;
+import org.pgwatchdog.daemon.loop.Replay;
 
 /// A node that is our daemon beside a Pgpool-II whose own watchdog is off.
 ///

@@ -1,4 +1,5 @@
 package org.pgwatchdog.daemon.cli;
+import org.pgwatchdog.core.RecordedStep;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -12,7 +13,7 @@ import java.util.Optional;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.daemon.loop.FlightFile;
 import org.pgwatchdog.daemon.status.Version;
-import org.pgwatchdog.simulator.Replay;
+import org.pgwatchdog.daemon.loop.Replay;
 
 /// The result of replaying a dump, as text.
 ///
@@ -110,7 +111,7 @@ record ReplayReport(boolean same, String text) {
     }
 
     private static String place(Path file, FlightFile<?, ?> flight, int step) {
-        Replay.Step<?, ?> at = flight.steps().get(step);
+        RecordedStep<?, ?> at = flight.steps().get(step);
         return " of step "
                 + (step + 1)
                 + " ("

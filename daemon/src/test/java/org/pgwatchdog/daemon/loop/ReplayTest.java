@@ -1,4 +1,8 @@
-package org.pgwatchdog.simulator;
+package org.pgwatchdog.daemon.loop;
+import org.pgwatchdog.core.RecordedStep;
+import org.pgwatchdog.simulator.SimulationOptions;
+import org.pgwatchdog.simulator.Simulation;
+import org.pgwatchdog.simulator.Profile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,7 +29,7 @@ final class ReplayTest {
             WatchdogConfig config,
             int firstCommandId,
             VoterMemory memory,
-            List<Replay.Step<Event, Effect>> steps) {
+            List<RecordedStep<Event, Effect>> steps) {
         Watchdog core() {
             return new Watchdog(config, firstCommandId, memory);
         }
@@ -52,16 +56,16 @@ final class ReplayTest {
     @Test
     void theFirstChangedEffectIsReportedWithItsPlace() {
         Life life = lives(Profile.LEASES).getFirst();
-        List<Replay.Step<Event, Effect>> changed = new ArrayList<>(life.steps());
+        List<RecordedStep<Event, Effect>> changed = new ArrayList<>(life.steps());
         int place = changed.size() / 2;
         while (changed.get(place).effects().orElseThrow().isEmpty()) {
             place++;
         }
-        Replay.Step<Event, Effect> step = changed.get(place);
+        RecordedStep<Event, Effect> step = changed.get(place);
         List<Effect> effects = new ArrayList<>(step.effects().orElseThrow());
         int last = effects.size() - 1;
         Effect truth = effects.set(last, new Effect.Halt("never"));
-        changed.set(place, new Replay.Step<>(step.now(), step.event(), Optional.of(effects)));
+        changed.set(place, new RecordedStep<>(step.now(), step.event(), Optional.of(effects)));
         assertThat(Replay.of(life.core(), changed))
                 .isEqualTo(
                         new Replay.Differs(
@@ -74,9 +78,9 @@ final class ReplayTest {
     @Test
     void anotherWordingIsNoOtherDecision() {
         Life life = lives(Profile.TAKEOVERS).getFirst();
-        List<Replay.Step<Event, Effect>> reworded = new ArrayList<>();
+        List<RecordedStep<Event, Effect>> reworded = new ArrayList<>();
         int notices = 0;
-        for (Replay.Step<Event, Effect> step : life.steps()) {
+        for (RecordedStep<Event, Effect> step : life.steps()) {
             List<Effect> effects = new ArrayList<>(step.effects().orElseThrow());
             for (int index = 0; index < effects.size(); index++) {
                 if (effects.get(index) instanceof Effect.Notice(var code, var level, var text)) {
@@ -84,7 +88,7 @@ final class ReplayTest {
                     notices++;
                 }
             }
-            reworded.add(new Replay.Step<>(step.now(), step.event(), Optional.of(effects)));
+            reworded.add(new RecordedStep<>(step.now(), step.event(), Optional.of(effects)));
         }
         assertThat(notices).isPositive();
         assertThat(Replay.of(life.core(), reworded)).isInstanceOf(Replay.Same.class);
@@ -93,7 +97,7 @@ final class ReplayTest {
     @Test
     void aMissingEventShowsLaterAsADifferenceOrAFault() {
         Life life = lives(Profile.LEASES).getFirst();
-        List<Replay.Step<Event, Effect>> without = new ArrayList<>(life.steps());
+        List<RecordedStep<Event, Effect>> without = new ArrayList<>(life.steps());
         without.remove(0);
         assertThat(Replay.of(life.core(), without)).isInstanceOf(Replay.FailsElse.class);
     }
@@ -108,7 +112,7 @@ final class ReplayTest {
                         Optional.of(profile));
         new Simulation(options)
                 .watchedBy((config, firstCommandId, memory) -> {
-                    List<Replay.Step<Event, Effect>> steps = new ArrayList<>();
+                    List<RecordedStep<Event, Effect>> steps = new ArrayList<>();
                     lives.add(new Life(config, firstCommandId, memory, steps));
                     return steps::add;
                 })

@@ -1,4 +1,4 @@
-package org.pgwatchdog.simulator;
+package org.pgwatchdog.daemon.loop;
 
 import java.util.ArrayList;
 import java.util.List;

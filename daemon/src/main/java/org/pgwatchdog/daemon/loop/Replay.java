@@ -1,4 +1,4 @@
-package org.pgwatchdog.simulator;
+package org.pgwatchdog.daemon.loop;
 
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.pgwatchdog.core.RecordedStep;
 import org.pgwatchdog.core.StepwiseCore;
 import org.pgwatchdog.core.model.MonotonicTime;
 
@@ -19,13 +20,6 @@ public final class Replay {
             List.of("Notice.text", "ControlReply.text", "Halt.reason", "PeerExtension.level");
 
     private Replay() {}
-
-    /// One recorded step.
-    ///
-    /// @param effects empty if the core failed in it
-    /// @param <E> the core's events
-    /// @param <F> its effects
-    public record Step<E, F>(MonotonicTime now, E event, Optional<List<F>> effects) {}
 
     /// The result of a replay.
     public sealed interface Outcome {}
@@ -70,7 +64,7 @@ public final class Replay {
     }
 
     /// Replays `steps` on `core`, which must be in the state before the first step.
-    public static <E, F> Outcome of(StepwiseCore<E, F> core, List<Step<E, F>> steps) {
+    public static <E, F> Outcome of(StepwiseCore<E, F> core, List<RecordedStep<E, F>> steps) {
         return whole(core, steps, new TreeSet<>()).first();
     }
 
@@ -78,12 +72,12 @@ public final class Replay {
     ///
     /// @param unrecorded the components of effects that the recording version did not have, as `Record.component`
     public static <E, F> Whole whole(
-            StepwiseCore<E, F> core, List<Step<E, F>> steps, Set<String> unrecorded) {
+            StepwiseCore<E, F> core, List<RecordedStep<E, F>> steps, Set<String> unrecorded) {
         List<Differs> differences = new ArrayList<>();
         ReplayedIds ids = new ReplayedIds();
         long effects = 0;
         for (int index = 0; index < steps.size(); index++) {
-            Step<E, F> step = steps.get(index);
+            RecordedStep<E, F> step = steps.get(index);
             List<F> replayed;
             try {
                 replayed = core.step(step.now(), ids.translated(step.event()));
