@@ -12,8 +12,8 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.bridge.LocalPool;
 import org.pgwatchdog.daemon.loop.CoreLoop;
 import org.pgwatchdog.daemon.loop.Driver;
-import org.pgwatchdog.daemon.status.ProcessCounters;
 import org.pgwatchdog.daemon.status.NoticeLog;
+import org.pgwatchdog.daemon.status.ProcessCounters;
 import org.pgwatchdog.daemon.status.TakeoverLog;
 
 /// Hands each effect to the driver that carries it out, in order, on the core's thread. Drivers never block: they queue

@@ -17,7 +17,7 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlServer;
 import org.pgwatchdog.daemon.control.HookNotice;
 import org.pgwatchdog.daemon.control.NotifySpool;
-import org.pgwatchdog.daemon.replication.ManagedReplication;
+import org.pgwatchdog.daemon.failover.ManagedReplication;
 import org.pgwatchdog.daemon.wiring.LifecheckWiring;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.lifecheck.probe.LocalPgpoolProbe;

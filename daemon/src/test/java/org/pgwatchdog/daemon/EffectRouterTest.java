@@ -34,9 +34,9 @@ import org.pgwatchdog.daemon.bridge.LocalPool;
 import org.pgwatchdog.daemon.loop.CoreLoop;
 import org.pgwatchdog.daemon.loop.Driver;
 import org.pgwatchdog.daemon.status.EventHistory;
-import org.pgwatchdog.daemon.status.ProcessCounters;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.daemon.status.NoticeLog;
+import org.pgwatchdog.daemon.status.ProcessCounters;
 import org.pgwatchdog.daemon.status.TakeoverLog;
 
 class EffectRouterTest {

@@ -21,8 +21,8 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.loop.FlightFile;
-import org.pgwatchdog.session.testing.FreePorts;
 import org.pgwatchdog.daemon.loop.Replay;
+import org.pgwatchdog.session.testing.FreePorts;
 
 /// What whole nodes on loopback tell of a takeover, keep of it, and record of it.
 class ExplainDaemonTest {

@@ -50,7 +50,8 @@ final class Demotion {
         Optional<Postmaster> primary = server.primary().filter(ProcessStat::isAlive);
         try {
             if (primary.isEmpty()) {
-                Optional<String> obstacle = Timeouts.files(DISK_MAX, () -> FencingPrecheck.of(data));
+                Optional<String> obstacle =
+                        Timeouts.files(DISK_MAX, () -> FencingPrecheck.of(data));
                 if (obstacle.isPresent()) {
                     return new Outcome.Failed(obstacle.get());
                 }

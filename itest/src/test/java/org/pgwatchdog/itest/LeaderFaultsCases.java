@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.pgwatchdog.daemon.loop.Replay;
 import org.pgwatchdog.itest.cluster.ClusterNode;
 import org.pgwatchdog.itest.cluster.JavaNode;
 import org.pgwatchdog.itest.cluster.Measurements;
 import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.RunningCluster;
-import org.pgwatchdog.daemon.loop.Replay;
 
 /// The leader goes in every way a leader can go: the VIP moves, clients follow it, and when the cause is
 /// gone the old leader is a standby again without anyone's help.

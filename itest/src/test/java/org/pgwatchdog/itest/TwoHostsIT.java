@@ -7,6 +7,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.daemon.loop.Replay;
 import org.pgwatchdog.itest.cluster.BridgeMode;
 import org.pgwatchdog.itest.cluster.ClusterNode;
 import org.pgwatchdog.itest.cluster.ClusterPlan;
@@ -19,7 +20,6 @@ import org.pgwatchdog.itest.database.FailoverLog;
 import org.pgwatchdog.itest.database.PostgresServer;
 import org.pgwatchdog.itest.database.WriteProbe;
 import org.pgwatchdog.itest.net.Await;
-import org.pgwatchdog.daemon.loop.Replay;
 
 /// Two hosts and a witness store in S3.
 @Order(Turn.LAST)

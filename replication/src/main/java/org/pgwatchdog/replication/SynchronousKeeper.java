@@ -132,7 +132,8 @@ final class SynchronousKeeper implements AutoCloseable {
 
     private void refresh(ClusterView view) {
         if (view.inTouch()
-                && (!view.equals(refreshedFor) || Polling.since(refreshedAt).compareTo(REFRESH) > 0)) {
+                && (!view.equals(refreshedFor)
+                        || Polling.since(refreshedAt).compareTo(REFRESH) > 0)) {
             refreshedAt = System.nanoTime();
             boolean _ = Task.tryRun("cluster-record-refresh", 2, records::read);
         }

@@ -18,7 +18,8 @@ final class Cuts {
     }
 
     /// The links, in both directions, between each host of `side` and each of `others` that is not on that side.
-    static List<Link> between(List<? extends SimulatedHost<?>> side, List<? extends SimulatedHost<?>> others) {
+    static List<Link> between(
+            List<? extends SimulatedHost<?>> side, List<? extends SimulatedHost<?>> others) {
         List<Link> links = new ArrayList<>();
         for (SimulatedHost<?> inside : side) {
             for (SimulatedHost<?> outside : others) {

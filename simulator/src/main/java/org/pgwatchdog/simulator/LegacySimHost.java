@@ -25,7 +25,8 @@ import org.pgwatchdog.lifecheck.detect.HeartbeatDetector;
 import org.pgwatchdog.lifecheck.detect.LifecheckVerdict;
 
 /// One host of a legacy cluster: its watchdog process with the drivers and the life check.
-final class LegacySimHost extends SimulatedHost<SimulatedCore<LegacyEvent, LegacyEffect, LegacySnapshot>> {
+final class LegacySimHost
+        extends SimulatedHost<SimulatedCore<LegacyEvent, LegacyEffect, LegacySnapshot>> {
     private final LegacySimulation cluster;
     private final LegacyConfig config;
     private final Prng prng;
@@ -169,7 +170,8 @@ final class LegacySimHost extends SimulatedHost<SimulatedCore<LegacyEvent, Legac
     /// Schedules the wake-up for the core's deadline. Only the earliest wake-up is pending.
     private void setAlarm() {
         MonotonicTime soonest = cluster.now().plus(LegacySimulation.GRAIN);
-        MonotonicTime due = life().map(SimulatedCore::deadline).orElse(MonotonicTime.NEVER).laterOf(soonest);
+        MonotonicTime due =
+                life().map(SimulatedCore::deadline).orElse(MonotonicTime.NEVER).laterOf(soonest);
         if (due.isBefore(alarm)) {
             alarm = due;
             int mine = lifeNumber();

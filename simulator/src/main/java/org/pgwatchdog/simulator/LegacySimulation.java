@@ -1,5 +1,4 @@
 package org.pgwatchdog.simulator;
-import org.pgwatchdog.core.RecordedStep;
 
 import java.io.PrintStream;
 import java.time.Duration;
@@ -7,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.pgwatchdog.core.RecordedStep;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.legacy.LegacyConfig;

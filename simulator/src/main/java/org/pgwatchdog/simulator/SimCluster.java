@@ -73,7 +73,12 @@ final class SimCluster {
     private boolean votesWereLost;
     private boolean guardsDieToo;
 
-    SimCluster(ClusterPlan plan, Seed seed, SimulatedCore.Maker coreMaker, VirtualScheduler timeline, Trace trace) {
+    SimCluster(
+            ClusterPlan plan,
+            Seed seed,
+            SimulatedCore.Maker coreMaker,
+            VirtualScheduler timeline,
+            Trace trace) {
         this.plan = plan;
         this.seed = seed;
         this.coreMaker = coreMaker;

@@ -1,10 +1,10 @@
 package org.pgwatchdog.simulator;
-import org.pgwatchdog.core.RecordedStep;
 
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.pgwatchdog.core.RecordedStep;
 import org.pgwatchdog.core.StepwiseCore;
 import org.pgwatchdog.core.Watchdog;
 import org.pgwatchdog.core.effect.Effect;

@@ -1,5 +1,4 @@
 package org.pgwatchdog.simulator;
-import org.pgwatchdog.core.RecordedStep;
 
 import java.io.PrintStream;
 import java.time.Duration;
@@ -8,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.pgwatchdog.core.RecordedStep;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.VoterMemory;

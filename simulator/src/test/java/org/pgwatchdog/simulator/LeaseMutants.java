@@ -348,7 +348,8 @@ final class LeaseMutants {
         all.put(
                 "votes are forgotten by the next process",
                 (config, id, _) ->
-                        SimulatedCore.real(config, id, new VoterMemory.Remembered(VoteRecord.NONE)));
+                        SimulatedCore.real(
+                                config, id, new VoterMemory.Remembered(VoteRecord.NONE)));
         all.put(
                 "nobody is told that the address may stay behind",
                 (config, id, memory) -> new Silent(SimulatedCore.real(config, id, memory)));
@@ -358,7 +359,8 @@ final class LeaseMutants {
         all.put(
                 "one clock loses half the time",
                 (config, id, memory) -> {
-                    SimulatedCore<Event, Effect, ClusterSnapshot> real = SimulatedCore.real(config, id, memory);
+                    SimulatedCore<Event, Effect, ClusterSnapshot> real =
+                            SimulatedCore.real(config, id, memory);
                     return config.localId().value() == 0 ? new Sleepy(real) : real;
                 });
     }

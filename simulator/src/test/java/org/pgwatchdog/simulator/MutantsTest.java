@@ -144,8 +144,10 @@ final class MutantsTest {
                 config.lease());
     }
 
-    static SimulatedCore.Maker mutant(UnaryOperator<SimulatedCore<Event, Effect, ClusterSnapshot>> breaking) {
-        return (config, firstId, memory) -> breaking.apply(SimulatedCore.real(config, firstId, memory));
+    static SimulatedCore.Maker mutant(
+            UnaryOperator<SimulatedCore<Event, Effect, ClusterSnapshot>> breaking) {
+        return (config, firstId, memory) ->
+                breaking.apply(SimulatedCore.real(config, firstId, memory));
     }
 
     /// Behaves well; the mutants differ in one thing.

@@ -26,7 +26,11 @@ final class WitnessMutantsTest {
             long firstSeed,
             Function<SimulationOptions, SimulationResult> run) {
         Mutant(String name, Profile profile, long firstSeed, SafetyRules rules) {
-            this(name, profile, firstSeed, options -> SilentRun.of(options, SimulatedCore.with(rules)));
+            this(
+                    name,
+                    profile,
+                    firstSeed,
+                    options -> SilentRun.of(options, SimulatedCore.with(rules)));
         }
 
         boolean isCaughtBy(long seed) {

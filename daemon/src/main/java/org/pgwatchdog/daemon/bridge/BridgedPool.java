@@ -35,9 +35,9 @@ import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.PoolRole;
 import org.pgwatchdog.daemon.control.ControlAnswer;
-import org.pgwatchdog.daemon.placement.SilentHosts;
+import org.pgwatchdog.daemon.failover.ManagedReplication;
+import org.pgwatchdog.daemon.failover.SilentHosts;
 import org.pgwatchdog.daemon.record.RecordMembers;
-import org.pgwatchdog.daemon.replication.ManagedReplication;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.wire.pcp.PcpNode;
 

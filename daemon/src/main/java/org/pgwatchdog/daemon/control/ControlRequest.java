@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.pgwatchdog.core.message.RecoveryPhase;
 import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.daemon.failover.OrderJson;
 import org.pgwatchdog.daemon.json.JsonIn;
 import org.pgwatchdog.daemon.json.JsonOut;
-import org.pgwatchdog.daemon.replication.OrderJson;
 import org.pgwatchdog.replication.Order;
 
 /// A request to the running daemon over the control socket.

@@ -15,7 +15,7 @@ import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.control.ControlAnswer;
-import org.pgwatchdog.daemon.replication.RolePassword;
+import org.pgwatchdog.daemon.failover.RolePassword;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,5 +1,4 @@
 package org.pgwatchdog.daemon.loop;
-import org.pgwatchdog.core.RecordedStep;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.pgwatchdog.core.RecordedStep;
 import org.pgwatchdog.core.StepwiseCore;
 import org.pgwatchdog.core.model.MonotonicTime;
 

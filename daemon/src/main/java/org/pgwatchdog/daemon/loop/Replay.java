@@ -10,7 +10,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.pgwatchdog.core.RecordedStep;
 import org.pgwatchdog.core.StepwiseCore;
-import org.pgwatchdog.core.model.MonotonicTime;
 
 /// Replays a recorded run on a core and compares its effects with the recorded ones. It runs the same core as the
 /// daemon and the simulated clusters; only the events come from a record.

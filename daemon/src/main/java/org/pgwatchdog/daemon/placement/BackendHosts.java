@@ -44,7 +44,7 @@ public final class BackendHosts {
     }
 
     /// The addresses of a host; empty if its name is not known now.
-    static Set<InetAddress> addressesOf(String host) {
+    public static Set<InetAddress> addressesOf(String host) {
         try {
             return Set.copyOf(HostNames.resolve(host, LOOKUP_MAX));
         } catch (UnknownHostException unknown) {

@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.model.ClusterSnapshot;
-import org.pgwatchdog.daemon.status.DelegateIps;
 import org.pgwatchdog.daemon.status.ClusterProblem;
+import org.pgwatchdog.daemon.status.DelegateIps;
 
 /// Reports once when the nodes announce different `delegate_ip`s, again when the differences change, and once when all
 /// agree. A difference must be seen twice in a row, because nodes are restarted one after the other. It only reports.

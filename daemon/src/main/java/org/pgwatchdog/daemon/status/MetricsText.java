@@ -10,7 +10,7 @@ import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.core.model.PoolConfig;
 import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.core.model.WitnessStanding;
-import org.pgwatchdog.daemon.replication.ReplicationStatus;
+import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.vip.CallFigure;

@@ -31,7 +31,8 @@ final class ReleaseTroubles {
                 : Optional.empty();
     }
 
-    private static Optional<ClusterProblem> endedByNewer(NodeSnapshot node, List<NodeSnapshot> all) {
+    private static Optional<ClusterProblem> endedByNewer(
+            NodeSnapshot node, List<NodeSnapshot> all) {
         String newer =
                 all.stream()
                         .filter(other -> other.kind() == NodeSnapshot.Kind.NATIVE)

@@ -19,8 +19,8 @@ import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.core.model.PoolConfig;
 import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.core.model.WitnessStanding;
+import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.daemon.json.JsonOut;
-import org.pgwatchdog.daemon.replication.ReplicationStatus;
 import org.pgwatchdog.lifecheck.detect.Suspicion;
 import org.pgwatchdog.vip.Region;
 

@@ -6,9 +6,9 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.pgwatchdog.daemon.ending.HostNotice.Grade;
 import org.pgwatchdog.daemon.ending.HostTerminationPolicy.Place;
 import org.pgwatchdog.daemon.ending.HostTerminationPolicy.Step;
-import org.pgwatchdog.daemon.ending.HostNotice.Grade;
 
 class HostTerminationPolicyTest {
     private static final Step NOTHING = new Step(false, false);

@@ -1,5 +1,4 @@
 package org.pgwatchdog.daemon.loop;
-import org.pgwatchdog.core.RecordedStep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pgwatchdog.core.RecordedStep;
 import org.pgwatchdog.core.Watchdog;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;

@@ -1,8 +1,4 @@
 package org.pgwatchdog.daemon.loop;
-import org.pgwatchdog.core.RecordedStep;
-import org.pgwatchdog.simulator.SimulationOptions;
-import org.pgwatchdog.simulator.Simulation;
-import org.pgwatchdog.simulator.Profile;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,11 +13,15 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.pgwatchdog.core.RecordedStep;
 import org.pgwatchdog.core.Watchdog;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.VoterMemory;
 import org.pgwatchdog.core.model.WatchdogConfig;
+import org.pgwatchdog.simulator.Profile;
+import org.pgwatchdog.simulator.Simulation;
+import org.pgwatchdog.simulator.SimulationOptions;
 
 /// Recorded lives of simulated nodes are lived through again.
 final class ReplayTest {

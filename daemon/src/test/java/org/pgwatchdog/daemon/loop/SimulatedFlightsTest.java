@@ -1,5 +1,4 @@
 package org.pgwatchdog.daemon.loop;
-import org.pgwatchdog.core.RecordedStep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +14,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pgwatchdog.core.RecordedStep;
 import org.pgwatchdog.simulator.Profile;
 import org.pgwatchdog.simulator.Simulation;
 import org.pgwatchdog.simulator.SimulationOptions;

@@ -26,7 +26,7 @@ import org.pgwatchdog.core.model.PoolConfig;
 import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.core.model.WitnessStanding;
 import org.pgwatchdog.daemon.Samples;
-import org.pgwatchdog.daemon.replication.ReplicationStatus;
+import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.lifecheck.detect.Suspicion;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;

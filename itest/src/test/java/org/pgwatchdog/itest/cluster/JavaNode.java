@@ -19,10 +19,10 @@ import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.control.ControlSocketPath;
 import org.pgwatchdog.daemon.loop.FlightFile;
+import org.pgwatchdog.daemon.loop.Replay;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Netns;
-import org.pgwatchdog.daemon.loop.Replay;
 
 /// A node that is our daemon beside a Pgpool-II whose own watchdog is off.
 ///

@@ -23,7 +23,10 @@ final class DesiredChanges {
     private final List<DesiredChange> desiredChanges = new ArrayList<>();
 
     DesiredChanges(
-            EngineState state, WaitingCallers callers, AllBackendsUnreachable blackout, AttachChecks checks) {
+            EngineState state,
+            WaitingCallers callers,
+            AllBackendsUnreachable blackout,
+            AttachChecks checks) {
         this.checks = checks;
         this.state = state;
         this.callers = callers;

@@ -17,7 +17,10 @@ final class DetachedPrimary {
 
     /// @param poolServes whether the local pool has a backend attached
     DetachedPrimary(
-            EngineState state, FailoverExecutor execution, PrimaryWatch watch, IntPredicate poolServes) {
+            EngineState state,
+            FailoverExecutor execution,
+            PrimaryWatch watch,
+            IntPredicate poolServes) {
         this.poolServes = poolServes;
         this.state = state;
         this.execution = execution;

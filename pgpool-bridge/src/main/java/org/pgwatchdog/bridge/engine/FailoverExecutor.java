@@ -34,7 +34,8 @@ final class FailoverExecutor {
     /// @param quiet whether another node runs the commands
     private record Order(FailoverOperation operation, Optional<Duration> resume, boolean quiet) {}
 
-    FailoverExecutor(EngineState state, FollowPrimary follow, SecondPrimary second, AttachChecks checks) {
+    FailoverExecutor(
+            EngineState state, FollowPrimary follow, SecondPrimary second, AttachChecks checks) {
         this.checks = checks;
         this.state = state;
         this.follow = follow;

@@ -33,7 +33,8 @@ public final class BackendProbe implements AutoCloseable {
                     login,
                     limit,
                     (session, budget) ->
-                            new ProbeOutcome.Answered(RoleQueries.role(session, budget.asTimeout())));
+                            new ProbeOutcome.Answered(
+                                    RoleQueries.role(session, budget.asTimeout())));
         } catch (SessionException e) {
             return RoleQueries.failed(e);
         }

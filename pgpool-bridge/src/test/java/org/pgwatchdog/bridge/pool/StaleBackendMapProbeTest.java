@@ -17,7 +17,8 @@ final class StaleBackendMapProbeTest {
     private static final PoolView.Backend PRIMARY = new PoolView.Backend(true, true, true);
 
     private final LinkedBlockingQueue<BridgeEvent> heard = new LinkedBlockingQueue<>();
-    private final StaleBackendMapProbe watch = new StaleBackendMapProbe(new MixedUpPool(), heard::add);
+    private final StaleBackendMapProbe watch =
+            new StaleBackendMapProbe(new MixedUpPool(), heard::add);
 
     @Test
     void poolThatRefusesItsClientsIsReported() throws InterruptedException {

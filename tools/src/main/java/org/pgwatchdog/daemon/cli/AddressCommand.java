@@ -59,7 +59,8 @@ final class AddressCommand extends CommandGroup {
         AddressVirtualIp address() throws BadConfiguration {
             int slash = vip.indexOf('/');
             InetAddress address =
-                    ArgumentFormats.ADDRESS.address("--vip", slash < 0 ? vip : vip.substring(0, slash));
+                    ArgumentFormats.ADDRESS.address(
+                            "--vip", slash < 0 ? vip : vip.substring(0, slash));
             int bits = address.getAddress().length * 8;
             var settings =
                     new AddressVirtualIpSettings(

@@ -125,7 +125,8 @@ final class AwsOptions {
 
     Duration timeout() throws BadConfiguration {
         if (timeout.signum() <= 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
-            throw ArgumentFormats.bad("--timeout", timeout.toPlainString(), "0.001 to " + TIMEOUT_MAX + " s");
+            throw ArgumentFormats.bad(
+                    "--timeout", timeout.toPlainString(), "0.001 to " + TIMEOUT_MAX + " s");
         }
         return Duration.ofMillis(Math.max(1, timeout.movePointRight(3).longValue()));
     }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.control.ControlAnswer;
-import org.pgwatchdog.daemon.replication.ReplicationStatus;
+import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.rules.Trouble;
 import picocli.CommandLine.Command;

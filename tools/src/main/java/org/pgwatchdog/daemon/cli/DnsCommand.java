@@ -135,7 +135,8 @@ final class DnsCommand extends CommandGroup {
             int colon = text.indexOf(':');
             boolean port = colon >= 0 && colon == text.lastIndexOf(':');
             InetAddress host =
-                    ArgumentFormats.ADDRESS.address("--resolver", port ? text.substring(0, colon) : text);
+                    ArgumentFormats.ADDRESS.address(
+                            "--resolver", port ? text.substring(0, colon) : text);
             try {
                 int number = port ? Integer.parseInt(text.substring(colon + 1)) : DNS_PORT;
                 if (number > 0 && number <= PORT_MAX) {

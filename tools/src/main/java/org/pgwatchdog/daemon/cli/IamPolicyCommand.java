@@ -151,7 +151,8 @@ final class IamPolicyCommand implements Callable<Integer> {
             throw new BadConfiguration(
                     List.of("pgwatchdog: --witness-kms-key, but witness_store names no bucket"));
         }
-        return WitnessPolicy.ofKey(settings, ArgumentFormats.KMS_KEY.check("--witness-kms-key", witnessKey));
+        return WitnessPolicy.ofKey(
+                settings, ArgumentFormats.KMS_KEY.check("--witness-kms-key", witnessKey));
     }
 
     private List<PolicyStatement> statements(LeastPolicy policy) throws BadConfiguration {

@@ -43,7 +43,10 @@ final class RecordOptions {
         Optional<String> value =
                 address == null
                         ? conf.map(AwsSettings.Route53::address).filter(text -> !text.isEmpty())
-                        : Optional.of(ArgumentFormats.ADDRESS.address("--address", address).getHostAddress());
+                        : Optional.of(
+                                ArgumentFormats.ADDRESS
+                                        .address("--address", address)
+                                        .getHostAddress());
         if (ttl != null && (ttl < 0 || ttl > TTL_SECONDS_MAX)) {
             throw ArgumentFormats.bad("--ttl", ttl.toString(), "0 to " + TTL_SECONDS_MAX);
         }

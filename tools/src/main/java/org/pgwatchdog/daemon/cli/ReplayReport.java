@@ -1,5 +1,4 @@
 package org.pgwatchdog.daemon.cli;
-import org.pgwatchdog.core.RecordedStep;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -10,10 +9,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.pgwatchdog.core.RecordedStep;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.daemon.loop.FlightFile;
-import org.pgwatchdog.daemon.status.Version;
 import org.pgwatchdog.daemon.loop.Replay;
+import org.pgwatchdog.daemon.status.Version;
 
 /// The result of replaying a dump, as text.
 ///

@@ -55,7 +55,8 @@ final class TableOptions {
             return new RouteTableSettings(
                     ids,
                     vpc == null ? "" : ArgumentFormats.VPC.check("--vpc", vpc),
-                    TableQuery.ByTag.parse(tag == null ? "" : ArgumentFormats.TAG.check("--tag", tag)),
+                    TableQuery.ByTag.parse(
+                            tag == null ? "" : ArgumentFormats.TAG.check("--tag", tag)),
                     create,
                     true,
                     false);

@@ -38,7 +38,8 @@ public final class DaemonChecks {
         }
         try {
             return ControlAnswer.of(
-                    JsonParser.parseString(new DoctorReport(findings(options, request, status)).json()));
+                    JsonParser.parseString(
+                            new DoctorReport(findings(options, request, status)).json()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return ControlAnswer.failed("the daemon is ending");

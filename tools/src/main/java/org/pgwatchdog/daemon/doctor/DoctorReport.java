@@ -23,7 +23,8 @@ public record DoctorReport(List<CheckFinding> findings) {
 
     /// Reads the result of [#json].
     public static DoctorReport parse(JsonArray array) {
-        return new DoctorReport(array.asList().stream().map(JsonIn::of).map(DoctorReport::finding).toList());
+        return new DoctorReport(
+                array.asList().stream().map(JsonIn::of).map(DoctorReport::finding).toList());
     }
 
     private static CheckFinding finding(JsonIn json) {

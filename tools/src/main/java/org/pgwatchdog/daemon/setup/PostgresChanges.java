@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.Account;
-import org.pgwatchdog.daemon.replication.ReplicationWiring;
+import org.pgwatchdog.daemon.failover.ReplicationWiring;
 import org.pgwatchdog.daemon.service.PostgresUnit;
 import org.pgwatchdog.daemon.wiring.UserFiles;
 import org.pgwatchdog.database.LocalServer;

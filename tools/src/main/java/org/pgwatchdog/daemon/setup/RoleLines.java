@@ -1,6 +1,6 @@
 package org.pgwatchdog.daemon.setup;
 
-import static org.pgwatchdog.daemon.replication.DerivedLogins.PRIVILEGED_ROLE;
+import static org.pgwatchdog.daemon.failover.DerivedLogins.PRIVILEGED_ROLE;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.pgwatchdog.bridge.conf.ReplicationSettings;
 import org.pgwatchdog.core.model.BackendStatuses;
-import org.pgwatchdog.daemon.replication.DerivedLogins;
+import org.pgwatchdog.daemon.failover.DerivedLogins;
 import org.pgwatchdog.daemon.wiring.UserFiles;
 import org.pgwatchdog.replication.ReplicationPlan;
 import org.pgwatchdog.replication.RoleLookup;

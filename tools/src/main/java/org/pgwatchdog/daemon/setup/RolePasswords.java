@@ -1,6 +1,6 @@
 package org.pgwatchdog.daemon.setup;
 
-import static org.pgwatchdog.daemon.replication.DerivedLogins.PRIVILEGED_ROLE;
+import static org.pgwatchdog.daemon.failover.DerivedLogins.PRIVILEGED_ROLE;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.daemon.replication.DerivedLogins;
+import org.pgwatchdog.daemon.failover.DerivedLogins;
 import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.replication.Prerequisites;
 import org.pgwatchdog.replication.ReplicationPlan;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
-import org.pgwatchdog.daemon.replication.DerivedLogins;
+import org.pgwatchdog.daemon.failover.DerivedLogins;
 import org.pgwatchdog.wire.auth.AuthMethod;
 
 /// What `setup` does with the cluster's key, and with the roles and passwords that are derived from it.

@@ -68,7 +68,11 @@ class DoctorReportTest {
     @Test
     void warningsAreNoFailure() throws Exception {
         assertThat(
-                        new DoctorReport(findings(Check.of("two", _ -> CheckFinding.warn(GONE).alone())))
+                        new DoctorReport(
+                                        findings(
+                                                Check.of(
+                                                        "two",
+                                                        _ -> CheckFinding.warn(GONE).alone())))
                                 .passed())
                 .isTrue();
     }

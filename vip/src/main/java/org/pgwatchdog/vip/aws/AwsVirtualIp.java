@@ -225,7 +225,8 @@ public final class AwsVirtualIp implements VirtualIp {
             case ApiResult.Failed<AwsNode>(var fault) ->
                     new VipOutcome.Failed(AwsProblem.of(fault).text());
             case ApiResult.Done<AwsNode>(var node) -> {
-                try (var _ = new ApiReachabilityCheck(node.caller().clients(), patience, outOfReach)) {
+                try (var _ =
+                        new ApiReachabilityCheck(node.caller().clients(), patience, outOfReach)) {
                     yield combined(here, node.parts(), led(node, deadline, mine));
                 }
             }

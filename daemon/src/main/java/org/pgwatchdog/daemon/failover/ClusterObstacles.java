@@ -1,4 +1,4 @@
-package org.pgwatchdog.daemon.replication;
+package org.pgwatchdog.daemon.failover;
 
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package org.pgwatchdog.daemon.placement;
+package org.pgwatchdog.daemon.failover;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,6 +23,7 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
+import org.pgwatchdog.daemon.placement.BackendHosts;
 import org.pgwatchdog.daemon.reach.TcpProbe;
 
 /// Finds backends whose host is gone: its watchdog has fallen silent or was stopped, as in a reboot, and PostgreSQL does not

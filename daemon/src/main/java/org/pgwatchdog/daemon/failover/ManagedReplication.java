@@ -1,4 +1,4 @@
-package org.pgwatchdog.daemon.replication;
+package org.pgwatchdog.daemon.failover;
 
 import com.google.gson.JsonParseException;
 import java.nio.file.Path;

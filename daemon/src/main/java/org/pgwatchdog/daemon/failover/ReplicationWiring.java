@@ -1,4 +1,4 @@
-package org.pgwatchdog.daemon.replication;
+package org.pgwatchdog.daemon.failover;
 
 import java.nio.file.Path;
 import java.util.Map;

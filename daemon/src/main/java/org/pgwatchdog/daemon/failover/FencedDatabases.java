@@ -1,4 +1,4 @@
-package org.pgwatchdog.daemon.bridge;
+package org.pgwatchdog.daemon.failover;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,7 +26,6 @@ import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PrimaryRole;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.loop.Driver;
-import org.pgwatchdog.daemon.replication.Maintenance;
 import org.pgwatchdog.daemon.service.FenceDropIn;
 import org.pgwatchdog.daemon.wiring.VipGuards;
 import org.pgwatchdog.database.MaintenanceMarker;

@@ -1,4 +1,4 @@
-package org.pgwatchdog.daemon.bridge;
+package org.pgwatchdog.daemon.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
