@@ -28,8 +28,9 @@ import org.slf4j.LoggerFactory;
 /// without starting Java; `packaging/notify.sh` does that and describes the files. Reports are answered as on the
 /// control socket.
 ///
-/// One thread creates the directory, reads it when files arrive, and removes it at the end. Without the directory,
-/// hooks use the socket, so a failure here only causes a warning.
+/// One thread creates the directory, reads it when files arrive, and removes it at the end. If another program such as
+/// `systemd-tmpfiles` removes the directory, the thread creates it again. Without the directory, hooks use the socket,
+/// so a failure here only causes a warning.
 public final class NotifySpool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NotifySpool.class);
 
@@ -94,12 +95,9 @@ public final class NotifySpool implements AutoCloseable {
     }
 
     private void run() {
-        try (SpoolDirectory spool = SpoolDirectory.create(path, group);
-                SpoolWatch arrivals = SpoolWatch.of(path)) {
-            spool.write(PROCESS, ProcessHandle.current().pid() + "\n");
+        try {
             while (!Thread.currentThread().isInterrupted()) {
-                scan(spool);
-                arrivals.await();
+                serve();
             }
         } catch (InterruptedException _) {
             LOG.debug("the spool directory is closed");
@@ -110,6 +108,22 @@ public final class NotifySpool implements AutoCloseable {
                         failed.getMessage());
             }
         }
+    }
+
+    /// Creates the directory and reads it until another program removes it or this thread is interrupted.
+    private void serve() throws IOException, InterruptedException {
+        try (SpoolDirectory spool = SpoolDirectory.create(path, group);
+                SpoolWatch arrivals = SpoolWatch.of(path)) {
+            spool.write(PROCESS, ProcessHandle.current().pid() + "\n");
+            while (spool.isInPlace()) {
+                if (Thread.currentThread().isInterrupted()) {
+                    return;
+                }
+                scan(spool);
+                arrivals.await();
+            }
+        }
+        LOG.warn("the spool directory {} was removed by another program; creating it again", path);
     }
 
     private void scan(SpoolDirectory spool) throws IOException {

@@ -19,6 +19,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -71,6 +72,20 @@ final class SpoolDirectory implements AutoCloseable {
                             + failed
                             + "; check control_socket_dir and control_socket_group",
                     failed);
+        }
+    }
+
+    /// Whether the path still leads to this directory. It does not if the directory was removed or replaced.
+    boolean isInPlace() throws IOException {
+        try {
+            BasicFileAttributes atPath =
+                    Files.readAttributes(
+                            path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            BasicFileAttributes open =
+                    directory.getFileAttributeView(BasicFileAttributeView.class).readAttributes();
+            return Objects.equals(atPath.fileKey(), open.fileKey());
+        } catch (NoSuchFileException gone) {
+            return false;
         }
     }
 
@@ -144,10 +159,13 @@ final class SpoolDirectory implements AutoCloseable {
         return delete(directory, name);
     }
 
-    /// Removes the directory with all files in it.
+    /// Removes the directory with all files in it, unless it was removed or replaced already.
     @Override
     public void close() throws IOException {
         try (directory) {
+            if (!isInPlace()) {
+                return;
+            }
             empty(directory);
         }
         Files.deleteIfExists(path);

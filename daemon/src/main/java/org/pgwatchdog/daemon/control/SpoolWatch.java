@@ -20,7 +20,8 @@ final class SpoolWatch implements AutoCloseable {
     /// average.
     private static final Duration POLL = Duration.ofMillis(50);
 
-    /// Interval at which the spool directory is read where inotify is available, to find files that it did not report.
+    /// Interval at which the spool directory is read where inotify is available, to find files that it did not report
+    /// and to notice that the directory was removed, which inotify does not report while the directory is open.
     /// The caller does not wait that long: `packaging/notify.sh` uses the control socket after 2 s.
     private static final Duration SCAN = Duration.ofSeconds(10);
 

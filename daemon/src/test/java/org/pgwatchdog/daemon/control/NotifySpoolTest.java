@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
@@ -188,10 +189,7 @@ class NotifySpoolTest {
 
     @Test
     void groupMayUseTheBox() throws IOException {
-        String group =
-                Files.readAttributes(directory, java.nio.file.attribute.PosixFileAttributes.class)
-                        .group()
-                        .getName();
+        String group = attributes(directory).group().getName();
         box.close();
         box = box(Optional.of(group));
         open();
@@ -205,6 +203,26 @@ class NotifySpoolTest {
                         PosixFilePermissions.toString(
                                 Files.getPosixFilePermissions(path.resolve("12.answer"))))
                 .isEqualTo("rw-r--r--");
+    }
+
+    @Test
+    void removedDirectoryIsCreatedAgainWithTheSameOwnerAndMode() throws IOException {
+        box.close();
+        box = box(Optional.of(attributes(directory).group().getName()));
+        open();
+        PosixFileAttributes before = attributes(path);
+
+        Files.delete(path.resolve("daemon"));
+        Files.delete(path);
+
+        await().atMost(Duration.ofSeconds(30)).until(() -> Files.exists(path.resolve("daemon")));
+        PosixFileAttributes after = attributes(path);
+        assertThat(after.owner()).isEqualTo(before.owner());
+        assertThat(after.group()).isEqualTo(before.group());
+        assertThat(PosixFilePermissions.toString(after.permissions())).isEqualTo("rwxrwx---");
+        assertWorks();
+        box.close();
+        assertThat(path).doesNotExist();
     }
 
     @Test
@@ -254,6 +272,10 @@ class NotifySpoolTest {
         unused.close();
 
         assertThat(path).doesNotExist();
+    }
+
+    private static PosixFileAttributes attributes(Path file) throws IOException {
+        return Files.readAttributes(file, PosixFileAttributes.class);
     }
 
     private void assertWorks() throws IOException {
