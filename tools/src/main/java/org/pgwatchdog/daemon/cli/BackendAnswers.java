@@ -1,40 +1,62 @@
 package org.pgwatchdog.daemon.cli;
 
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.daemon.client.Status.Backend;
 import org.pgwatchdog.lifecheck.probe.GreetingProbe;
-import org.pgwatchdog.lifecheck.probe.ProbeOutcome;
+import org.pgwatchdog.session.HostNames;
 
 /// Whether the backends that the cluster has attached answer this host. One that has failed stays attached if no other
 /// could take its place, and only the leader knows of that.
 ///
 /// @param byId without those that were not asked, or not done in time
-record BackendAnswers(Map<Integer, Boolean> byId) {
+/// @param unresolved the backends that did not answer because their host name could not be resolved
+record BackendAnswers(Map<Integer, Boolean> byId, Set<Integer> unresolved) {
     private static final Duration LIMIT = Duration.ofSeconds(1);
 
     /// For all of them, because name servers that are down may take longer. Who is not done by then is not shown.
     private static final Duration ALL_MAX = Duration.ofSeconds(2);
 
+    private enum Result {
+        ANSWERED,
+        SILENT,
+        UNRESOLVED
+    }
+
+    /// The answers of backends whose host names were all resolved.
+    BackendAnswers(Map<Integer, Boolean> byId) {
+        this(byId, Set.of());
+    }
+
     /// Asks all attached backends at the same time.
     static BackendAnswers of(List<Backend> backends) {
-        Map<Integer, Task<Boolean>> asked = new HashMap<>();
+        Map<Integer, Task<Result>> asked = new HashMap<>();
         for (Backend backend : backends) {
             if (backend.isAttached()
                     && !backend.host().isEmpty()
                     && !backend.host().startsWith("/")) {
-                asked.put(backend.id(), Task.start("backend-answer", () -> answers(backend)));
+                asked.put(backend.id(), Task.start("backend-answer", () -> ask(backend)));
             }
         }
         var time = new TimeLimit(ALL_MAX);
         Map<Integer, Boolean> byId = new HashMap<>();
+        Set<Integer> unresolved = new HashSet<>();
         asked.forEach((id, task) ->
-                task.await(time.remaining()).ifPresent(answer -> byId.put(id, answer)));
-        return new BackendAnswers(byId);
+                task.await(time.remaining())
+                        .ifPresent(result -> {
+                            byId.put(id, result == Result.ANSWERED);
+                            if (result == Result.UNRESOLVED) {
+                                unresolved.add(id);
+                            }
+                        }));
+        return new BackendAnswers(byId, unresolved);
     }
 
     boolean isSilent(Backend backend) {
@@ -46,8 +68,14 @@ record BackendAnswers(Map<Integer, Boolean> byId) {
         return isSilent(backend) || backend.isDown() || backend.status().equals("quarantine");
     }
 
-    private static boolean answers(Backend backend) {
-        return new GreetingProbe(LIMIT).ask(backend.host(), backend.port())
-                instanceof ProbeOutcome.Answered;
+    private static Result ask(Backend backend) {
+        try {
+            var _ = HostNames.resolve(backend.host(), LIMIT);
+        } catch (UnknownHostException _) {
+            return Result.UNRESOLVED;
+        }
+        return new GreetingProbe(LIMIT).ask(backend.host(), backend.port()).answered()
+                ? Result.ANSWERED
+                : Result.SILENT;
     }
 }

@@ -317,6 +317,13 @@ final class StatusText {
             line("no primary", status.noPrimary(), Tone.BAD);
         }
         for (Backend backend : status.backends()) {
+            if (answers.unresolved().contains(backend.id())) {
+                line(
+                        "backend " + backend.id(),
+                        "the host name " + backend.host() + " could not be resolved on this host",
+                        Tone.BAD);
+                more("check the name, the DNS servers and /etc/hosts", Tone.PLAIN);
+            }
             backend.trouble()
                     .ifPresent(trouble -> {
                         line("backend " + backend.id(), trouble.cause(), Tone.BAD);

@@ -15,6 +15,7 @@ import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.HistoryEntry;
+import org.pgwatchdog.session.testing.FreePorts;
 
 class StatusTextTest {
     private static final String REACHED =
@@ -386,6 +387,26 @@ class StatusTextTest {
         assertThat(withFailover(state, "{code:'" + code + "',cause:why}", "null"))
                 .containsPattern("\n0 +db:5432 +up +" + state + " +2 +" + shown + " +- +-\n")
                 .doesNotContain("Failover");
+    }
+
+    /// The malformed address fails like an unknown name, but without a query to a name server.
+    @Test
+    void aBackendWhoseNameIsNotResolvedIsShownWithThatCause() {
+        String backends =
+                """
+                backends:[{id:0,host:'[no:address]',port:5432,status:up,role:primary},
+                 {id:1,host:'127.0.0.1',port:%d,status:up,role:standby}]
+                """
+                        .formatted(FreePorts.next());
+        String json = json("null", "null", "null", "[]").replace("\"backends\":[]", backends);
+        Status status = Status.of(JsonParser.parseString(json));
+        BackendAnswers answers = BackendAnswers.of(status.backends());
+
+        assertThat(StatusText.of(status, answers, List.of(), false, ZoneOffset.UTC))
+                .containsPattern("\n0 .* up, but NO ANSWER +primary\n1 .* up, but NO ANSWER ")
+                .contains(
+                        "backend 0 the host name [no:address] could not be resolved on this host\n")
+                .doesNotContain("backend 1");
     }
 
     private static String withFailover(String state, String trouble, String failover) {
