@@ -1,6 +1,7 @@
 package org.pgwatchdog.database;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -47,7 +48,7 @@ final class FileAccess {
             Disk.permit(file, found.isDirectory() ? "rwx------" : "rw-------");
         }
         if (!(owned || isShared(found)) || !Files.isWritable(file)) {
-            throw refusal(file, "cannot be written by " + server.owner().getName());
+            throw denied(file, "cannot be written by " + server.owner().getName());
         }
         if (found.isDirectory()) {
             for (Path entry : Disk.list(file)) {
@@ -98,7 +99,11 @@ final class FileAccess {
         }
     }
 
-    static RewindRefusal refusal(Path file, String problem, IOException cause) throws IOException {
+    /// The refusal for a file on which an operation has failed.
+    RewindRefusal refusal(Path file, String problem, IOException cause) throws IOException {
+        if (cause instanceof AccessDeniedException) {
+            return denied(file, problem);
+        }
         return refusal(
                 file,
                 cause instanceof FileSystemException system && system.getReason() != null
@@ -106,13 +111,30 @@ final class FileAccess {
                         : problem);
     }
 
+    /// Advises `chown` if the file belongs to another user. With `-R`, that command follows no symbolic link.
+    private RewindRefusal denied(Path file, String problem) throws IOException {
+        if (Disk.attributes(file).owner().equals(server.owner())) {
+            return refusal(file, problem);
+        }
+        return RewindRefusal.foreignFile(
+                describe(file, problem),
+                "run as root: chown -R "
+                        + server.owner().getName()
+                        + " "
+                        + ServerShell.quoted(file.toString()));
+    }
+
     private static RewindRefusal refusal(Path file, String problem) throws IOException {
         return RewindRefusal.temporary(
-                file
-                        + ", which belongs to "
-                        + Disk.attributes(file).owner().getName()
-                        + ", "
-                        + problem,
+                describe(file, problem),
                 "change its owner or mode, or move it out of the data directory");
+    }
+
+    private static String describe(Path file, String problem) throws IOException {
+        return file
+                + ", which belongs to "
+                + Disk.attributes(file).owner().getName()
+                + ", "
+                + problem;
     }
 }

@@ -44,7 +44,8 @@ record HostFileShelter(Path data, Path directory) {
             try {
                 Disk.move(file, directory.resolve(Disk.name(file)));
             } catch (IOException e) {
-                throw FileAccess.refusal(file, "cannot be moved out of the way of pg_rewind", e);
+                throw new FileAccess(data)
+                        .refusal(file, "cannot be moved out of the way of pg_rewind", e);
             }
         }
         Disk.sync(directory);

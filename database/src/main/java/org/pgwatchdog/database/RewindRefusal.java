@@ -28,20 +28,26 @@ public final class RewindRefusal extends IOException {
             Pattern.compile("too many clients|remaining connection slots");
 
     private final boolean permanent;
+    private final boolean foreignFile;
     private final String remedy;
 
-    private RewindRefusal(String cause, boolean permanent, String remedy) {
+    private RewindRefusal(String cause, boolean permanent, boolean foreignFile, String remedy) {
         super(cause);
         this.permanent = permanent;
+        this.foreignFile = foreignFile;
         this.remedy = remedy;
     }
 
     static RewindRefusal permanent(String cause, String remedy) {
-        return new RewindRefusal(cause, true, remedy);
+        return new RewindRefusal(cause, true, false, remedy);
     }
 
     static RewindRefusal temporary(String cause, String remedy) {
-        return new RewindRefusal(cause, false, remedy);
+        return new RewindRefusal(cause, false, false, remedy);
+    }
+
+    static RewindRefusal foreignFile(String cause, String remedy) {
+        return new RewindRefusal(cause, false, true, remedy);
     }
 
     /// Classifies a failure of `pg_rewind` by its output. An unknown cause counts as temporary.
@@ -68,6 +74,11 @@ public final class RewindRefusal extends IOException {
     /// Whether another attempt would fail in the same way.
     public boolean isPermanent() {
         return permanent;
+    }
+
+    /// Whether the cause is a file that belongs to another user than PostgreSQL's. A base backup may fail on it too.
+    public boolean isCausedByForeignFile() {
+        return foreignFile;
     }
 
     /// What an operator can change; empty if nothing is known.

@@ -72,7 +72,7 @@ final class ServerShell {
         }
     }
 
-    private static String quoted(String word) {
+    static String quoted(String word) {
         return "'" + word.replace("'", "'\\''") + "'";
     }
 }

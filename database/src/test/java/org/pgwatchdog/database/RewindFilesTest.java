@@ -1,8 +1,12 @@
 package org.pgwatchdog.database;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -20,5 +24,27 @@ class RewindFilesTest {
                 .isThrownBy(rewind::checkFiles)
                 .withMessage("pg_rewind is not installed")
                 .matches(RewindRefusal::isPermanent);
+    }
+
+    @Test
+    void chownIsAdvisedOnlyIfAccessToAnotherUsersFileIsDenied(@TempDir Path data)
+            throws IOException {
+        assumeTrue(System.getProperty("user.name").equals("root"));
+        Path file = Files.createDirectory(data.resolve("old conf"));
+        IOException denied = new AccessDeniedException(file.toString());
+        assertThat(new FileAccess(data).refusal(file, "is stuck", denied).remedy())
+                .doesNotContain("chown");
+
+        Files.setOwner(
+                data,
+                data.getFileSystem()
+                        .getUserPrincipalLookupService()
+                        .lookupPrincipalByName("nobody"));
+        FileAccess access = new FileAccess(data);
+        assertThat(access.refusal(file, "is stuck", denied).remedy())
+                .isEqualTo("run as root: chown -R nobody '" + file + "'");
+        IOException busy =
+                new FileSystemException(file.toString(), null, "Device or resource busy");
+        assertThat(access.refusal(file, "is stuck", busy).isCausedByForeignFile()).isFalse();
     }
 }

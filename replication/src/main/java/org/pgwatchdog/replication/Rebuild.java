@@ -129,6 +129,9 @@ final class Rebuild {
             String cause = e instanceof FileSystemException ? e.toString() : e.getMessage();
             return StepFailure.of("it is not rewound yet: " + cause);
         }
+        if (refusal.isCausedByForeignFile()) {
+            return new StepFailure(foreignFile(refusal, database.member().host()));
+        }
         String remedy = refusal.remedy().isEmpty() ? "" : refusal.remedy() + "; ";
         String copy = "copy it anew: pgwatchdog database copy " + backend;
         // No refusal is final if the primary has changed or the server was started meanwhile.
@@ -143,6 +146,14 @@ final class Rebuild {
                 Trouble.Code.STEP_FAILED,
                 "it is not rewound yet: " + e.getMessage(),
                 remedy + "the rewind is tried again; if it keeps failing, " + copy);
+    }
+
+    /// Names the host, because all nodes show the message. Does not advise a base backup, which may fail on the same file.
+    static Trouble foreignFile(RewindRefusal refusal, String host) {
+        return new Trouble(
+                Trouble.Code.STEP_FAILED,
+                "it is not rewound yet: on host " + host + ", " + refusal.getMessage(),
+                "the rewind is retried automatically; on host " + host + ", " + refusal.remedy());
     }
 
     private boolean isStillPrimary(Basis basis) {

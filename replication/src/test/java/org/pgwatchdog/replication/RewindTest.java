@@ -85,9 +85,17 @@ class RewindTest {
         trio.sh("rm wal0/%s wal0/archive_status/%1$s.ready".formatted(huge));
         if (System.getProperty("user.name").equals("root")) {
             Path foreign = Files.createFile(trio.data(0).resolve("global/foreign"));
-            assertThat(refusal(trio, 0, false))
-                    .hasMessageContaining("foreign, which belongs to root");
-            Files.delete(foreign);
+            RewindRefusal refusal = refusal(trio, 0, false);
+            assertThat(refusal.isCausedByForeignFile()).isTrue();
+            Trouble shown = Rebuild.foreignFile(refusal, "db0");
+            assertThat(shown.cause()).contains("on host db0, /", "foreign, which belongs to root");
+            assertThat(shown.remedy())
+                    .contains("on host db0, run as root: chown -R ")
+                    .doesNotContain("database copy");
+            // The rewind that follows shows that the advised command is sufficient.
+            String command = shown.remedy().substring(shown.remedy().indexOf("chown"));
+            assertThat(new ProcessBuilder("sh", "-c", command).start().waitFor()).isZero();
+            assertThat(Files.getOwner(foreign)).isEqualTo(Files.getOwner(trio.data(0)));
         }
     }
 
