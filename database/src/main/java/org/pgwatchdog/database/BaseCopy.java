@@ -54,7 +54,7 @@ final class BaseCopy {
         if (!Files.isWritable(parent)
                 || !Files.getFileStore(parent).equals(Files.getFileStore(real))) {
             throw new IOException(
-                    "a copy is made beside "
+                    "the base backup is written next to "
                             + real
                             + ", but "
                             + parent
@@ -63,7 +63,7 @@ final class BaseCopy {
         if (Files.isSymbolicLink(real.resolve("pg_wal"))) {
             throw new IOException(
                     real.resolve("pg_wal")
-                            + " is a link, and a copy would have its log in the data directory");
+                            + " is a link, but a base backup would have its WAL in the data directory");
         }
     }
 
@@ -82,9 +82,9 @@ final class BaseCopy {
         long free = Files.getFileStore(real).getUsableSpace();
         if (free < bytes + bytes / 10) {
             throw new IOException(
-                    "a copy needs "
+                    "the base backup needs "
                             + (bytes >> 20)
-                            + " MB and a tenth more, but only "
+                            + " MB plus 10%, but only "
                             + (free >> 20)
                             + " MB are free beside "
                             + real);

@@ -32,7 +32,7 @@ public record ControlFile(String systemId, int state, WalPosition checkpoint) {
             head = ByteBuffer.wrap(in.readNBytes(LENGTH)).order(ByteOrder.nativeOrder());
         }
         if (head.limit() < LENGTH) {
-            throw new IOException(file + " is cut short");
+            throw new IOException(file + " is truncated");
         }
         return new ControlFile(
                 Long.toString(head.getLong(0)),

@@ -60,7 +60,7 @@ public record DataDirectory(Path path) {
             String text = Files.readString(file, StandardCharsets.US_ASCII).strip();
             return Integer.parseInt(text.split("\\.", 2)[0]);
         } catch (NoSuchFileException e) {
-            throw new IOException(path + " is no data directory of PostgreSQL: no PG_VERSION", e);
+            throw new IOException(path + " is not a PostgreSQL data directory: no PG_VERSION", e);
         } catch (NumberFormatException e) {
             throw new IOException(file + " has no version", e);
         }

@@ -83,7 +83,7 @@ final class Demotion {
         Outcome outcome = kill(server, primary, server.data()::holdBack);
         if (!(outcome instanceof Outcome.Stopped)) {
             LOG.warn(
-                    "cannot end the suspended PostgreSQL: backend={} {}",
+                    "cannot terminate the suspended PostgreSQL: backend={} {}",
                     server.backend(),
                     outcome);
         }
@@ -167,7 +167,8 @@ final class Demotion {
         try {
             inTime(mark);
         } catch (IOException e) {
-            return new Outcome.Suspended("cannot have it start as a standby: " + e.getMessage());
+            return new Outcome.Suspended(
+                    "cannot configure the server to start as a standby: " + e.getMessage());
         }
         server.rememberLog(primary);
         Processes processes = new Processes();
@@ -176,10 +177,10 @@ final class Demotion {
             forget(server.data());
         }
         processes.kill(primary);
-        LOG.warn("ended PostgreSQL: backend={} {}", server.backend(), primary);
+        LOG.warn("terminated PostgreSQL: backend={} {}", server.backend(), primary);
         return Timeouts.await(KILL_MAX, () -> !processes.isAlive(primary))
                 ? new Outcome.Stopped()
-                : new Outcome.Suspended("the kernel has not ended " + primary + " yet");
+                : new Outcome.Suspended("the kernel has not terminated " + primary + " yet");
     }
 
     /// Removes `postmaster.pid`. Both `pg_ctl stop` and `systemctl stop` wait until this file is gone, and they fail if

@@ -31,7 +31,7 @@ final class FencingPrecheck {
     private static Optional<String> ofProcess(Postmaster postmaster) {
         return new PreallocatedCalls(0).kill(postmaster.pid(), 0) == PreallocatedCalls.EPERM
                 ? Optional.of(
-                        "PostgreSQL belongs to another user than pgwatchdog, which may not signal it ("
+                        "PostgreSQL runs as a different user, and pgwatchdog may not signal it ("
                                 + postmaster
                                 + ")")
                 : Optional.empty();

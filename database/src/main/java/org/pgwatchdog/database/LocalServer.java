@@ -475,7 +475,7 @@ public final class LocalServer {
         BaseCopy copy = new BaseCopy(data);
         copy.fetch(upstream, version, bytes);
         if (!stillWanted.getAsBoolean()) {
-            throw new IOException("the primary has changed during the copy");
+            throw new IOException("the primary has changed during the base backup");
         }
         if (data.runs()) {
             stop();

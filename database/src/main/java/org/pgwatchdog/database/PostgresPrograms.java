@@ -148,7 +148,7 @@ final class PostgresPrograms {
         return switch (outcome) {
             case CommandOutcome.NotStarted(String reason) -> reason;
             case CommandOutcome.TimedOut(Duration limit, _, _) ->
-                    "no end within " + limit.toSeconds() + " s";
+                    "did not finish within " + limit.toSeconds() + " s";
             case CommandOutcome.Interrupted _ -> "it was cancelled";
             case CommandOutcome.Exited _ ->
                     outcome.printed()

@@ -189,7 +189,7 @@ public final class PrimaryFence implements AutoCloseable {
         for (FencedServer server : servers) {
             if (server.standby().filter(WalReceivers::end).isPresent()) {
                 LOG.info(
-                        "ended the connection of a standby to its primary: backend={}",
+                        "terminated the connection of a standby to its primary: backend={}",
                         server.backend());
             }
         }
@@ -270,14 +270,15 @@ public final class PrimaryFence implements AutoCloseable {
                 if (server.apply(permitted, processes) && !server.isBanned()) {
                     LOG.warn(
                             "PostgreSQL stays suspended, because it may not accept writes: backend={} {};"
-                                    + " a restart of PostgreSQL ends that",
+                                    + " restart PostgreSQL to end the suspension",
                             server.backend(),
                             server.data().path());
                 }
             });
             alarm.close();
         } else {
-            LOG.error("the thread that suspends PostgreSQL does not end, so all stays as it is");
+            LOG.error(
+                    "the thread that suspends PostgreSQL has not stopped, so the fencing state is left unchanged");
         }
         permit.flush();
         guard.release();

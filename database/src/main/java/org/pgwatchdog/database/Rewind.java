@@ -94,7 +94,7 @@ record Rewind(DataDirectory data, Path unfinished) {
         }
         Matcher found = DIVERGENCE.matcher(printed);
         if (!found.find()) {
-            throw new IOException("pg_rewind has not said where the servers diverged");
+            throw new IOException("pg_rewind did not report where the servers diverged");
         }
         for (Path location : newTablespaces(source)) {
             new FileAccess(data.path().toRealPath()).checkNewTablespace(location);

@@ -216,7 +216,7 @@ final class RoleMonitor {
     private void stopIfAsked(FencedServer server, Postmaster primary) throws IOException {
         if (SuspendedServer.isToStop(primary) || server.data().isShuttingDown()) {
             LOG.warn(
-                    "PostgreSQL is to stop while it is suspended, ending it: backend={} {}",
+                    "PostgreSQL was asked to stop while it is suspended, terminating it: backend={} {}",
                     server.backend(),
                     server.data().path());
             server.ban(primary);

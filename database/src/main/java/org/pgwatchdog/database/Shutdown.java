@@ -127,7 +127,9 @@ final class Shutdown {
         processes.kill(postmaster);
         if (!awaitExit(KILL_MAX)) {
             throw new IOException(
-                    "PostgreSQL was killed, but the kernel has not ended " + postmaster + " yet");
+                    "PostgreSQL was killed, but the kernel has not terminated "
+                            + postmaster
+                            + " yet");
         }
     }
 

@@ -40,7 +40,7 @@ public record WalPosition(long timeline, long offset) implements Comparable<WalP
         Matcher number = timeline.matcher(text);
         Matcher place = offset.matcher(text);
         if (!number.find() || !place.find()) {
-            throw new IOException("pg_controldata does not tell the position in the log");
+            throw new IOException("pg_controldata does not report the WAL position");
         }
         return new WalPosition(
                 Long.parseLong(number.group(1)),

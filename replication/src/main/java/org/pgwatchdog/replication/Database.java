@@ -235,7 +235,7 @@ final class Database implements AutoCloseable {
                         throw StepFailure.of(
                                 "no pgwatchdog on the host of backend "
                                         + member.backend()
-                                        + " takes this order");
+                                        + " accepts this command");
             }
             return Reply.of(report());
         } catch (StepFailure e) {
@@ -336,7 +336,8 @@ final class Database implements AutoCloseable {
             // Its startup process would stop the WAL receiver only after the delay.
             terminateReceiver();
         } else if (!Polling.until(CUT_OFF, () -> report().receiver().isCutOff())) {
-            throw StepFailure.of("the receiver of backend " + member.backend() + " does not end");
+            throw StepFailure.of(
+                    "the WAL receiver of backend " + member.backend() + " has not stopped");
         }
     }
 
@@ -386,7 +387,7 @@ final class Database implements AutoCloseable {
             if (local.isEmpty()) {
                 throw new StepFailure(
                         Trouble.Code.NOT_STREAMING,
-                        "PostgreSQL 12 takes up its new primary_conninfo only at its next start",
+                        "PostgreSQL 12 applies a new primary_conninfo only after a restart",
                         "restart it");
             }
             if (local.get().data().role() == DataDirectory.Role.STANDBY) {

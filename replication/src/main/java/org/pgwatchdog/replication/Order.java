@@ -86,9 +86,9 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
     }
 
     public Order {
-        Objects.requireNonNull(kind, "an order of an unknown kind");
+        Objects.requireNonNull(kind, "unknown kind of command");
         if (!slot.matches("[a-z0-9_]{0,63}")) {
-            throw new IllegalArgumentException("no name of a replication slot");
+            throw new IllegalArgumentException("invalid replication slot name");
         }
     }
 

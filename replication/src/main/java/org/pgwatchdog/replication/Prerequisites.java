@@ -146,7 +146,7 @@ public final class Prerequisites {
                     new Lack(
                             Place.ELSEWHERE,
                             "PostgreSQL 12 or newer",
-                            "older ones keep a standby's settings elsewhere"));
+                            "older versions keep a standby's settings in recovery.conf"));
         }
         List<Lack> lacks = new ArrayList<>(ofSettings());
         lacks.addAll(ofAccess(everybody));
@@ -163,7 +163,7 @@ public final class Prerequisites {
                     new Lack(
                             Place.ELSEWHERE,
                             "synchronous_standby_names = 'ANY 1 (*)'",
-                            "as a primary it would wait for other standbys than "
+                            "as a primary, this server would wait for standbys other than "
                                     + String.join(", ", others)));
         }
         return lacks;
@@ -207,14 +207,17 @@ public final class Prerequisites {
                     new Lack(
                             Place.SETTING_AT_START,
                             "listen_addresses = '*'",
-                            "the other hosts connect to it"));
+                            "the other hosts connect to this server"));
         }
         if (setting("wal_level").equals("minimal")) {
             lacks.add(new Lack(Place.SETTING_AT_START, "wal_level = replica", "for standbys"));
         }
         if (!isOn("hot_standby")) {
             lacks.add(
-                    new Lack(Place.SETTING_AT_START, "hot_standby = on", "a standby must answer"));
+                    new Lack(
+                            Place.SETTING_AT_START,
+                            "hot_standby = on",
+                            "a standby must accept queries"));
         }
         for (String key : List.of("max_wal_senders", "max_replication_slots")) {
             if (number(key) < plan.members().size() + 2) {
@@ -222,7 +225,7 @@ public final class Prerequisites {
                         new Lack(
                                 Place.SETTING_AT_START,
                                 key + " = " + senders,
-                                "for the standbys, and for a copy"));
+                                "for the standbys, and for a base backup"));
             }
         }
         if (!isOn("wal_log_hints") && !isOn("data_checksums")) {
@@ -239,7 +242,7 @@ public final class Prerequisites {
                             settings.containsKey("wal_keep_size")
                                     ? "wal_keep_size = '1GB'"
                                     : "wal_keep_segments = 64",
-                            "pg_rewind and a standby that lags need the log from before a failover"));
+                            "pg_rewind and a standby that lags need the WAL from before a failover"));
         }
         return lacks;
     }
@@ -332,7 +335,7 @@ public final class Prerequisites {
                     new Lack(
                             Place.ROLE,
                             "GRANT pg_monitor TO " + role + ";",
-                            "to see who follows whom"));
+                            "to read the replication status"));
         }
         String all =
                 FUNCTIONS.stream()

@@ -57,7 +57,7 @@ final class Rebuild {
                             true,
                             "has writes that backend "
                                     + primary
-                                    + " never got: rewinding it from "
+                                    + " never received: rewinding it from "
                                     + basis.own().position());
                     try {
                         database.repair(() -> stopAndRewind(basis, source, upstream));
@@ -91,7 +91,8 @@ final class Rebuild {
                             .orElseThrow(() -> nothingToRewind(basis));
             foundNothingOn = 0;
             if (!isStillPrimary(basis)) {
-                throw StepFailure.of("it is not rewound, because the primary no longer answers");
+                throw StepFailure.of(
+                        "the server was not rewound, because the primary no longer answers");
             }
             repairs.tell(true, describe(kept));
             rewinder.execute(kept, source, upstream);
@@ -117,7 +118,7 @@ final class Rebuild {
     private StepFailure nothingToRewind(Basis basis) {
         boolean again = foundNothingOn == basis.primary().timeline();
         foundNothingOn = basis.primary().timeline();
-        String cause = "it seems to have diverged, but pg_rewind finds nothing to rewind";
+        String cause = "the server seems to have diverged, but pg_rewind finds nothing to rewind";
         return again && isStillPrimary(basis)
                 ? new StepFailure(Trouble.needsCopy(Trouble.Code.REWIND_REFUSED, backend, cause))
                 : StepFailure.of(cause);
@@ -127,24 +128,24 @@ final class Rebuild {
         if (!(e instanceof RewindRefusal refusal)) {
             // The message of such an exception may be only a file name.
             String cause = e instanceof FileSystemException ? e.toString() : e.getMessage();
-            return StepFailure.of("it is not rewound yet: " + cause);
+            return StepFailure.of("the server is not rewound yet: " + cause);
         }
         if (refusal.isCausedByForeignFile()) {
             return new StepFailure(foreignFile(refusal, database.member().host()));
         }
         String remedy = refusal.remedy().isEmpty() ? "" : refusal.remedy() + "; ";
-        String copy = "copy it anew: pgwatchdog database copy " + backend;
+        String copy = "rebuild the server from a base backup: pgwatchdog database copy " + backend;
         // No refusal is final if the primary has changed or the server was started meanwhile.
         if (refusal.isPermanent() && isStillPrimary(basis) && !database.server().runs()) {
             return new StepFailure(
                     Trouble.Code.REWIND_REFUSED,
-                    "it has writes that the primary never got, and is left as it is: "
+                    "the server has writes that the primary never received, and is left as it is: "
                             + e.getMessage(),
                     remedy + copy);
         }
         return new StepFailure(
                 Trouble.Code.STEP_FAILED,
-                "it is not rewound yet: " + e.getMessage(),
+                "the server is not rewound yet: " + e.getMessage(),
                 remedy + "the rewind is tried again; if it keeps failing, " + copy);
     }
 
@@ -152,7 +153,7 @@ final class Rebuild {
     static Trouble foreignFile(RewindRefusal refusal, String host) {
         return new Trouble(
                 Trouble.Code.STEP_FAILED,
-                "it is not rewound yet: on host " + host + ", " + refusal.getMessage(),
+                "the server is not rewound yet: on host " + host + ", " + refusal.getMessage(),
                 "the rewind is retried automatically; on host " + host + ", " + refusal.remedy());
     }
 
@@ -173,7 +174,11 @@ final class Rebuild {
                 () -> {
                     repairs.tell(
                             false,
-                            "gets a new copy of backend " + primary + ", " + (bytes >> 20) + " MB");
+                            "is being rebuilt from a base backup of backend "
+                                    + primary
+                                    + ", "
+                                    + (bytes >> 20)
+                                    + " MB");
                     boolean wasRunning = server.runs();
                     fetching = true;
                     try {
@@ -199,9 +204,9 @@ final class Rebuild {
                         }
                         throw new StepFailure(
                                 Trouble.Code.COPY_FAILED,
-                                "the copy failed, and its files are as they were: "
+                                "the rebuild failed, and the data directory is unchanged: "
                                         + e.getMessage(),
-                                "correct that, then: pgwatchdog database copy " + backend);
+                                "correct the cause, then run: pgwatchdog database copy " + backend);
                     } finally {
                         fetching = false;
                     }

@@ -93,7 +93,7 @@ final class StandbyActions {
         if (!forecast.isReady()) {
             throw new StepFailure(
                     Trouble.Code.WAL_STALLED,
-                    "it cannot commit, because writes to pg_wal do not complete, and no standby can replace it: "
+                    "the primary cannot commit, because writes to pg_wal do not complete, and no standby can replace it: "
                             + forecast.obstacle(),
                     "check the storage");
         }
@@ -173,8 +173,8 @@ final class StandbyActions {
         } catch (IOException e) {
             throw new StepFailure(
                     Trouble.Code.START_FAILED,
-                    "it does not start: " + e.getMessage(),
-                    "see PostgreSQL's log there; if its files are damaged: pgwatchdog database copy "
+                    "the server does not start: " + e.getMessage(),
+                    "see the server log on that host; if the data directory is damaged, run: pgwatchdog database copy "
                             + backend);
         }
     }
@@ -215,7 +215,7 @@ final class StandbyActions {
         } catch (IOException e) {
             throw new StepFailure(
                     Trouble.Code.LOGIN_REFUSED,
-                    "it cannot log in at the primary: " + e.getMessage(),
+                    "the server cannot log in to the primary: " + e.getMessage(),
                     "correct the password of "
                             + plan.user()
                             + " (replication_password, pool_passwd) or the primary's pg_hba.conf");
@@ -246,7 +246,9 @@ final class StandbyActions {
         Optional<String> refusal = cluster.setAttached(backend, attached);
         if (refusal.isPresent()) {
             throw StepFailure.of(
-                    "it cannot be " + (attached ? "attached: " : "detached: ") + refusal.get());
+                    "the server cannot be "
+                            + (attached ? "attached: " : "detached: ")
+                            + refusal.get());
         }
         toldSource = -1;
         tell(!attached, done);

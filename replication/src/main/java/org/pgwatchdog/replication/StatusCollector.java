@@ -50,7 +50,7 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
                             new Trouble(
                                     Trouble.Code.DISK_FULL,
                                     "the disk of " + directory.resolve("pg_wal") + " is full",
-                                    "make room there, but remove no file in pg_wal; it goes on by itself then"))
+                                    "free some disk space, but do not remove files from pg_wal; pgwatchdog then continues automatically"))
                     : report;
         } catch (IOException e) {
             String what =
@@ -62,7 +62,7 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
                             new Trouble(
                                     Trouble.Code.DISK_BROKEN,
                                     directory + " cannot be read: " + what,
-                                    "check the disk and the directory; after a new disk: pgwatchdog database copy "
+                                    "check the disk and the directory; if you replace the disk, run: pgwatchdog database copy "
                                             + backend));
         }
     }
@@ -125,7 +125,7 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
                                     Trouble.Code.REPLAY_PAUSED,
                                     "WAL replay is paused, because %s is %s here and %s on the primary"
                                             .formatted(limit.getKey(), running, limit.getValue()),
-                                    "raise it in this host's configuration; pgwatchdog restarts the standby with the primary's value");
+                                    "raise the setting in this host's configuration; pgwatchdog restarts the standby with the primary's value");
                     return report.with(details.with(Flag.NEEDS_RESTART).with(why));
                 }
             }
@@ -197,7 +197,7 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
                     .with(
                             new Trouble(
                                     Trouble.Code.NO_ANSWER,
-                                    "it refuses pgwatchdog: " + e.getMessage(),
+                                    "the server refuses pgwatchdog: " + e.getMessage(),
                                     "run pgwatchdog doctor on its host"));
         }
     }

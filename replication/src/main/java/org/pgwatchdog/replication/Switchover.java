@@ -31,7 +31,7 @@ record Switchover(Databases databases, Cluster cluster) {
         Report primary = reports.get(view.primary());
         if (primary == null || !primary.is(Report.State.PRIMARY)) {
             throw StepFailure.of(
-                    "no primary answers; to promote a standby all the same: pgwatchdog database promote");
+                    "no primary answers; to promote a standby anyway, run: pgwatchdog database promote");
         }
         int old = primary.backend();
         if (old == wanted) {
@@ -39,7 +39,7 @@ record Switchover(Databases databases, Cluster cluster) {
         }
         if (!cluster.hasDaemon(old)) {
             throw StepFailure.of(
-                    "no pgwatchdog runs beside the primary, so it cannot be shut down; stop it there, and a standby is promoted");
+                    "no pgwatchdog runs on the primary's host, so the primary cannot be shut down; stop PostgreSQL there, and a standby is promoted");
         }
         Optional<Trouble> broken = primary.details().warning(Trouble.Code.CONFIGURATION_ERROR);
         if (broken.isPresent() && oldReturns) {
@@ -95,7 +95,7 @@ record Switchover(Databases databases, Cluster cluster) {
                         .toList();
         if (streaming.isEmpty()) {
             throw StepFailure.of(
-                    (wanted < 0 ? "there is no" : "backend " + wanted + " is no")
+                    (wanted < 0 ? "there is no" : "backend " + wanted + " is not an")
                             + " attached standby that streams and is less than "
                             + (Upkeep.LAG_MAX >> 20)
                             + " MB behind; see pgwatchdog status");

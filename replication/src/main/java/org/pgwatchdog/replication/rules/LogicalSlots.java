@@ -70,7 +70,7 @@ public final class LogicalSlots {
                 ? Trouble.NONE
                 : new Trouble(
                         Code.LOGICAL_SLOT_AT_RISK,
-                        "it has no synchronized copy of the " + describe(names),
+                        "this standby has no synchronized copy of the " + describe(names),
                         "set sync_replication_slots = on and hot_standby_feedback = on there, and keep the consumer running");
     }
 

@@ -47,7 +47,7 @@ final class PrimaryProgress {
         if (now.minus(flushedAt).compareTo(NOTICE) >= 0) {
             return new Trouble(
                     Code.WAL_STALLED,
-                    "it cannot commit, because writes to pg_wal do not complete",
+                    "the primary cannot commit, because writes to pg_wal do not complete",
                     stallTimeout.isZero()
                             ? "check the storage; set replication_stall_timeout to have such a primary replaced"
                             : "check the storage; the primary is replaced after "

@@ -194,7 +194,7 @@ public final class Rehearsal {
                 troubles.add(
                         new Trouble(
                                 Trouble.Code.SETTINGS_DIFFER,
-                                "it has a recovery_min_apply_delay, but may be promoted",
+                                "this standby has a recovery_min_apply_delay, but may be promoted",
                                 "set backend_failover_priority"
                                         + one.backend()
                                         + " = 0 on all nodes"));

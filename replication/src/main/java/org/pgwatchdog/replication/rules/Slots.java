@@ -64,10 +64,10 @@ public record Slots(Set<Integer> backends, long limit) {
                 .map(slot ->
                         new Trouble(
                                 Trouble.Code.UNUSED_SLOT,
-                                "nobody uses its replication slot "
+                                "the server has the unused replication slot "
                                         + slot.name()
-                                        + ", which keeps more than 1 GB of log",
-                                "if nobody will: SELECT pg_drop_replication_slot('"
+                                        + ", which retains more than 1 GB of WAL",
+                                "if the slot is no longer needed, run: SELECT pg_drop_replication_slot('"
                                         + slot.name()
                                         + "')"))
                 .orElse(Trouble.NONE);

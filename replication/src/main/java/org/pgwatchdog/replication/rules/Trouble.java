@@ -45,7 +45,10 @@ public record Trouble(Code code, String cause, String remedy) {
 
     /// A trouble that only a new copy of the primary ends.
     public static Trouble needsCopy(Code code, int backend, String cause) {
-        return new Trouble(code, cause, "copy it anew: pgwatchdog database copy " + backend);
+        return new Trouble(
+                code,
+                cause,
+                "rebuild the server from a base backup: pgwatchdog database copy " + backend);
     }
 
     public boolean isNone() {
