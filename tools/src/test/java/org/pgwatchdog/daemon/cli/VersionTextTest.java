@@ -1,0 +1,27 @@
+package org.pgwatchdog.daemon.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.daemon.status.Version;
+
+final class VersionTextTest {
+    @Test
+    void packageAddsItsVersionAsSecondLine(@TempDir Path home) throws IOException {
+        Files.writeString(home.resolve("pgwatchdog.version"), "1.2.3~20260131235959\n");
+
+        assertThat(VersionText.lines(home.resolve("runtime")))
+                .containsExactly(
+                        "pgwatchdog " + Version.text(), "package version 1.2.3~20260131235959");
+    }
+
+    @Test
+    void programWithoutPackagePrintsOneLine(@TempDir Path home) {
+        assertThat(VersionText.lines(home.resolve("runtime")))
+                .containsExactly("pgwatchdog " + Version.text());
+    }
+}
