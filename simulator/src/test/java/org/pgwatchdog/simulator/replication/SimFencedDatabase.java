@@ -7,7 +7,7 @@ import org.pgwatchdog.simulator.CoreCluster;
 import org.pgwatchdog.simulator.replication.SimFence.Last;
 
 /// Reports the role of the local server to the core and carries out the core's orders for it, as `FencedDatabases`,
-/// `UnpermittedPrimaries`, `Lookout` and `Retirement` do in one process of a daemon.
+/// `UnpermittedPrimaries`, `RoleMonitor` and `Demotion` do in one process of a daemon.
 final class SimFencedDatabase {
     private static final int NONE = -1;
 

@@ -14,7 +14,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
 import org.pgwatchdog.replication.rules.WalHistory;
 
-/// Runs the real [Upkeep] and [Slots] for one database, as `Keeper` and `Repairs` do.
+/// Runs the real [Upkeep] and [Slots] for one database, as `Keeper` and `StandbyActions` do.
 final class SimKeeper {
     private static final Trouble FAILED =
             new Trouble(Trouble.Code.STEP_FAILED, "a step has failed", "");

@@ -9,7 +9,7 @@ import org.pgwatchdog.bridge.engine.BridgeAction;
 import org.pgwatchdog.bridge.engine.BridgeEvent;
 import org.pgwatchdog.bridge.engine.Following;
 
-/// Answers the engine's questions about the servers, as `DatabaseDriver`, `RoleSurvey` and `Kinship` do. Times are milliseconds.
+/// Answers the engine's questions about the servers, as `DatabaseDriver`, `RoleSurvey` and `TimelineRelation` do. Times are milliseconds.
 final class SimQuestions {
     /// The time limit of a login.
     static final long LIMIT = 3000;
