@@ -72,4 +72,7 @@ public interface Cluster {
 
     /// Writes a line into the log and the events.
     void tell(boolean warning, String text);
+
+    /// Records an event of a failover or switchover, if this process keeps an event history.
+    default void recordEvent(PromotionEvent code, String text) {}
 }

@@ -33,6 +33,7 @@ final class Failover {
     private final Succession succession;
     private final Map<Integer, String> names;
     private final boolean mayAttach;
+    private final PromotionLog log;
     private final List<String> notes = new ArrayList<>();
     private SortedMap<Integer, Report> reports = new TreeMap<>();
     private ClusterRecord record = ClusterRecord.NONE;
@@ -58,6 +59,7 @@ final class Failover {
         this.succession = new Succession(plan.names(), wish, limits);
         this.names = plan.names();
         this.mayAttach = mayAttach;
+        this.log = new PromotionLog(wish, cluster::recordEvent);
         if (!cluster.hasDaemon(wish.lost())) {
             succession.unfenced();
         }
@@ -73,6 +75,7 @@ final class Failover {
     /// Makes this a switchover that an operator has requested, which must not lose any WAL.
     Failover planned() {
         succession.planned();
+        log.planned();
         return this;
     }
 
@@ -88,8 +91,9 @@ final class Failover {
         long start = System.nanoTime();
         Set<Class<?>> taken = new HashSet<>();
         while (cluster.mayFailOver()) {
-            Succession.Step step =
-                    succession.next(Polling.since(begun), cluster.view(), reports.values());
+            Duration elapsed = Polling.since(begun);
+            ClusterView view = cluster.view();
+            Succession.Step step = succession.next(elapsed, view, reports.values());
             if (step instanceof Succession.Step.Done(int primary)) {
                 return done(primary);
             }
@@ -101,6 +105,7 @@ final class Failover {
                 return Reply.failed(-1, "no standby is promoted: " + whyNotDone(step));
             }
             taken.add(step.getClass());
+            log.step(step, view, reports);
             take(step);
         }
         return Reply.failed(-1, "no standby is promoted: this node is not the leader");
@@ -168,6 +173,10 @@ final class Failover {
                     return;
                 }
                 promoted = true;
+                log.promoting(
+                        Objects.requireNonNull(reports.get(backend)),
+                        reports,
+                        succession.lossBytes());
                 long highest = databases.highestTimelineBesides(backend);
                 long own = Objects.requireNonNull(reports.get(backend)).timeline();
                 databases.noteTimeline(backend, Math.max(own, highest) + 1);
@@ -268,6 +277,7 @@ final class Failover {
                         .map(one ->
                                 databases.post(Order.of(Order.Kind.FOLLOW, one.backend(), primary)))
                         .toList();
+        log.done(primary);
         if (mayAttach) {
             // Wait for the replies, because this process may exit right after the failover.
             told.stream()

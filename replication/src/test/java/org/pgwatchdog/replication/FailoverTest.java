@@ -32,6 +32,14 @@ class FailoverTest {
                     .startsWith(
                             "backend 1 is promoted, on timeline 2; it got the last writes from backend 2; ")
                     .endsWith(" bytes of the old primary's WAL had not reached any standby");
+            assertThat(String.join("\n", trio.promotions))
+                    .containsSubsequence(
+                            "PROMOTION_STARTED failover: the primary has to be replaced; backend 0 has crashed at LSN 0/",
+                            "PROMOTION_CANDIDATE backend 2 is a standby at LSN 0/",
+                            "PROMOTION_STEP backend 1 fetches missing WAL from backend 2",
+                            " bytes of WAL are lost",
+                            "PROMOTION_CHOICE promoting backend 1 at LSN 0/",
+                            "PRIMARY_CHANGED backend 1 has replaced backend 0 as the primary");
             trio.sql(1, "INSERT INTO written VALUES (3)");
             // As an earlier release left it on a former primary.
             trio.sh("echo 'held back by pgwatchdog' >d2/standby.signal");
@@ -57,6 +65,11 @@ class FailoverTest {
 
             assertThat(reply.failure()).isEqualTo(Trouble.NONE);
             assertThat(reply.text()).startsWith("backend 2 is the primary now");
+            assertThat(String.join("\n", trio.promotions))
+                    .containsSubsequence(
+                            "PROMOTION_STARTED switchover",
+                            "no WAL is lost",
+                            "it is the requested successor");
             assertThat(trio.rows(2)).isEqualTo("1");
             trio.awaitFollowing(0, 1);
             trio.until("no slot on backend 0", () -> trio.report(0).server().slots().isEmpty());

@@ -48,6 +48,7 @@ final class Trio implements AutoCloseable {
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
     final Set<Integer> attached = ConcurrentHashMap.newKeySet();
+    final List<String> promotions = new CopyOnWriteArrayList<>();
     final List<String> events = new CopyOnWriteArrayList<>();
     volatile int primary;
 
@@ -515,6 +516,11 @@ final class Trio implements AutoCloseable {
         @Override
         public RecordCopy localRecord() {
             return copies.getOrDefault(id, RecordCopy.BLANK);
+        }
+
+        @Override
+        public void recordEvent(PromotionEvent code, String text) {
+            promotions.add(code + " " + text);
         }
 
         @Override

@@ -45,7 +45,16 @@ public sealed interface ControlRequest {
     ///
     /// @param number 1 for the last takeover, 2 for the one before it …
     /// @param list true to get the list
-    record Explain(int number, boolean list) implements ControlRequest {
+    /// @param primary true to explain the latest change of the PostgreSQL primary instead
+    record Explain(int number, boolean list, boolean primary) implements ControlRequest {
+        /// The request for the latest change of the primary. It is a separate command, so that an older daemon rejects it.
+        public static final Explain PRIMARY = new Explain(1, false, true);
+
+        /// A request about takeovers.
+        public Explain(int number, boolean list) {
+            this(number, list, false);
+        }
+
         public Explain {
             if (number < 1) {
                 throw new IllegalArgumentException(
@@ -96,7 +105,7 @@ public sealed interface ControlRequest {
             case Recovery _ -> "recovery";
             case Events _ -> "events";
             case BackendErrors _ -> "backend-errors";
-            case Explain _ -> "explain";
+            case Explain explain -> explain.primary() ? "explain-primary" : "explain";
             case Doctor _ -> "doctor";
             case Dump _ -> "dump";
             case Notify _ -> "notify";
@@ -134,7 +143,8 @@ public sealed interface ControlRequest {
             case Recovery(RecoveryPhase phase, boolean force) ->
                     json.put("begin", phase == RecoveryPhase.START).put("force", force);
             case Events(boolean follow) -> json.put("follow", follow);
-            case Explain(int number, boolean list) -> json.put("number", number).put("list", list);
+            case Explain(int number, boolean list, _) ->
+                    json.put("number", number).put("list", list);
             case Doctor(List<String> files, boolean fix, Duration limit) ->
                     json.put("files", files).put("fix", fix).put("limitMs", limit.toMillis());
             case Notify(HookNotice notice) -> notice.addTo(json);
@@ -167,6 +177,7 @@ public sealed interface ControlRequest {
             case "backend-errors" -> new BackendErrors();
             case "explain" ->
                     new Explain(json.optional("number", json::whole).orElse(1), json.flag("list"));
+            case "explain-primary" -> Explain.PRIMARY;
             case "doctor" -> doctor(json);
             case "dump" -> new Dump();
             case "database" -> new Database(OrderJson.order(json.object("order").members()));

@@ -16,6 +16,12 @@ sealed interface HistoryQuestion {
     /// Maximum number of errors about backends in an answer; the newest are chosen.
     static final int BACKEND_ERRORS_MAX = 8;
 
+    /// Maximum number of events about promotions in an answer; the newest are chosen.
+    static final int PROMOTION_EVENTS_MAX = 200;
+
+    /// Asks for the events of the latest promotion that the node has carried out.
+    record Promotions() implements HistoryQuestion {}
+
     /// Asks for the newest errors about backends.
     record OfBackends() implements HistoryQuestion {}
 
@@ -33,6 +39,8 @@ sealed interface HistoryQuestion {
         return switch (this) {
             case Takeovers _ ->
                     newest(TAKEOVER_FACTS_MAX, facts, fact -> fact.takeover().isPresent());
+            case Promotions _ ->
+                    newest(PROMOTION_EVENTS_MAX, PrimaryChange.eventsOfLatest(facts), _ -> true);
             case OfBackends _ ->
                     newest(
                             BACKEND_ERRORS_MAX,
@@ -59,6 +67,7 @@ sealed interface HistoryQuestion {
         JsonOut json =
                 switch (this) {
                     case Takeovers _ -> new JsonOut().put("ask", "takeovers");
+                    case Promotions _ -> new JsonOut().put("ask", "promotions");
                     case OfBackends _ -> new JsonOut().put("ask", "backends");
                     case Window(long from, long until) ->
                             new JsonOut()
@@ -77,6 +86,7 @@ sealed interface HistoryQuestion {
         JsonIn json = JsonIn.parse(text);
         return switch (json.text("ask")) {
             case "takeovers" -> new Takeovers();
+            case "promotions" -> new Promotions();
             case "backends" -> new OfBackends();
             case "window" -> new Window(json.wholeLong("from"), json.wholeLong("until"));
             default -> throw new IllegalArgumentException("no question: " + text);

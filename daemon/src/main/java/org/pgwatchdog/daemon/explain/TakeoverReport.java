@@ -30,6 +30,12 @@ public final class TakeoverReport implements HistoryProvider {
     /// How long the node waits for all answers to one question.
     private static final Duration GATHER_TIMEOUT = Duration.ofSeconds(5);
 
+    /// How long the explanation of a takeover waits for answers about promotions. Older nodes never send one.
+    private static final Duration HINT_TIMEOUT = Duration.ofMillis(500);
+
+    private static final String HINT =
+            "The PostgreSQL primary has changed since this takeover; see pgwatchdog explain --primary";
+
     private final EventHistory history;
     private final Supplier<CompletableFuture<ClusterSnapshot>> cluster;
     private final Peers peers;
@@ -72,6 +78,9 @@ public final class TakeoverReport implements HistoryProvider {
             Thread.currentThread().interrupt();
             return ControlAnswer.failed("the node is ending");
         }
+        if (request.primary()) {
+            return explainPrimary(now);
+        }
         CollectedHistories told = gather(now, new HistoryQuestion.Takeovers(), List.of());
         List<ClusterTakeover> takeovers = ClusterTakeover.in(told);
         if (takeovers.isEmpty()) {
@@ -80,6 +89,28 @@ public final class TakeoverReport implements HistoryProvider {
                             + told.missing().stream().map(PeerHistory.Missing::id).toList());
         }
         return request.list() ? list(takeovers) : explain(now, told, takeovers, request.number());
+    }
+
+    private ControlAnswer explainPrimary(ClusterSnapshot now) {
+        CollectedHistories told = gather(now, new HistoryQuestion.Promotions(), List.of());
+        Optional<PrimaryChange> change = PrimaryChange.latest(told);
+        if (change.isEmpty()) {
+            List<Integer> silent = told.missing().stream().map(PeerHistory.Missing::id).toList();
+            return ControlAnswer.failed(
+                    "no change of the primary is in the event history; only promotions with manage_replication = on are recorded"
+                            + (silent.isEmpty() ? "" : "; nodes that did not answer: " + silent));
+        }
+        return change.get()
+                .explain(
+                        gather(now, change.get().window(), told.missing()), ZoneId.systemDefault());
+    }
+
+    private boolean hasPrimaryChangedSince(
+            ClusterTakeover takeover, ClusterSnapshot now, List<PeerHistory.Missing> silent) {
+        return PrimaryChange.latest(
+                        gather(now, new HistoryQuestion.Promotions(), silent, HINT_TIMEOUT))
+                .filter(change -> change.stamp().compareTo(takeover.stamp()) > 0)
+                .isPresent();
     }
 
     private static ControlAnswer list(List<ClusterTakeover> takeovers) {
@@ -106,9 +137,11 @@ public final class TakeoverReport implements HistoryProvider {
         CollectedHistories histories =
                 gather(now, MergedTimeline.windowOf(wanted, next), told.missing());
         MergedTimeline timeline = MergedTimeline.of(wanted, histories);
+        String text = TimelineText.of(timeline, histories, ZoneId.systemDefault());
+        boolean hint = number == 1 && hasPrimaryChangedSince(wanted, now, histories.missing());
         return new ControlAnswer(
                 true,
-                TimelineText.of(timeline, histories, ZoneId.systemDefault()),
+                hint ? text.stripTrailing() + "\n" + HINT : text,
                 TimelineJson.of(timeline, histories));
     }
 
@@ -119,6 +152,14 @@ public final class TakeoverReport implements HistoryProvider {
     /// @param silent nodes without an answer to the previous question; they are not asked again
     private CollectedHistories gather(
             ClusterSnapshot now, HistoryQuestion question, List<PeerHistory.Missing> silent) {
+        return gather(now, question, silent, GATHER_TIMEOUT);
+    }
+
+    private CollectedHistories gather(
+            ClusterSnapshot now,
+            HistoryQuestion question,
+            List<PeerHistory.Missing> silent,
+            Duration timeout) {
         List<CompletableFuture<PeerHistory>> asked = new ArrayList<>();
         List<NodeSnapshot> askedNodes = new ArrayList<>();
         List<PeerHistory.Missing> missing = new ArrayList<>(silent);
@@ -132,7 +173,7 @@ public final class TakeoverReport implements HistoryProvider {
                         new PeerHistory.Missing(
                                 id, node.name(), "a native, which keeps no history to ask for"));
             } else {
-                asked.add(ask(node, question));
+                asked.add(ask(node, question, timeout));
                 askedNodes.add(node);
             }
         }
@@ -153,10 +194,11 @@ public final class TakeoverReport implements HistoryProvider {
                 now.local().value(), witnesses, missing, now.legacy().isPresent());
     }
 
-    private CompletableFuture<PeerHistory> ask(NodeSnapshot node, HistoryQuestion question) {
+    private CompletableFuture<PeerHistory> ask(
+            NodeSnapshot node, HistoryQuestion question, Duration timeout) {
         Instant asked = wall.instant();
         return peers.ask(node.id(), question.toBytes())
-                .orTimeout(GATHER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .thenApply(bytes -> {
                     Instant heard = wall.instant();
                     HistoryAnswer answer = HistoryAnswer.parse(bytes);

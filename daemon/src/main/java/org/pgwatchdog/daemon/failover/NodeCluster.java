@@ -36,6 +36,7 @@ import org.pgwatchdog.daemon.placement.BackendHosts;
 import org.pgwatchdog.database.MaintenanceMarker;
 import org.pgwatchdog.replication.Cluster;
 import org.pgwatchdog.replication.Order;
+import org.pgwatchdog.replication.PromotionEvent;
 import org.pgwatchdog.replication.RecordMember;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -350,6 +351,11 @@ final class NodeCluster implements Cluster {
     @Override
     public RecordCopy localRecord() {
         return node.peers().local();
+    }
+
+    @Override
+    public void recordEvent(PromotionEvent code, String text) {
+        node.notices().tell(code.name(), NoticeLevel.INFO, text);
     }
 
     @Override

@@ -97,6 +97,50 @@ class TakeoverReportTest {
         assertThat(third.text()).contains("only 2 takeovers are known");
     }
 
+    private static void promote(EventHistory on, int backend) {
+        on.add("PROMOTION_STARTED", NoticeLevel.INFO, "cause " + backend);
+        on.add("PROMOTION_CANDIDATE", NoticeLevel.INFO, "candidate " + backend);
+        on.add("PROMOTION_LOSS", NoticeLevel.INFO, "loss " + backend);
+        on.add("PROMOTION_CHOICE", NoticeLevel.INFO, "choice " + backend);
+    }
+
+    @Test
+    void theLatestPromotionIsExplainedFromTheEventsOfAllNodes() {
+        EventHistory other = node(1);
+        history.add("FAILOVER_DECIDED", NoticeLevel.INFO, "the health check has failed");
+        promote(other, 1);
+        promote(other, 2);
+        other.add("PRIMARY_CHANGED", NoticeLevel.INFO, "result 2");
+        other.add("PROMOTION_STARTED", NoticeLevel.INFO, "an attempt without a successor");
+        ControlAnswer answer = takeoverReport().explain(ControlRequest.Explain.PRIMARY);
+        assertThat(answer.text())
+                .startsWith(
+                        "Result:    result 2\nCause:     cause 2\nChoice:    choice 2\nLost WAL:  loss 2\n")
+                .contains("compared:\n  candidate 2\n\n", "the health check has failed")
+                .containsOnlyOnce("PRIMARY_CHANGED");
+        assertThat(answer.data().getAsJsonObject().get("node").getAsInt()).isEqualTo(1);
+    }
+
+    @Test
+    void aPromotionWithoutARecordedEndIsNotReportedAsFinished() {
+        assertThat(takeoverReport().explain(ControlRequest.Explain.PRIMARY).done()).isFalse();
+        promote(history, 1);
+        ControlAnswer answer = takeoverReport().explain(ControlRequest.Explain.PRIMARY);
+        assertThat(answer.text()).contains("was not recorded", "may know of a later change");
+        assertThat(answer.data().getAsJsonObject().get("result").isJsonNull()).isTrue();
+    }
+
+    @Test
+    void onlyAPromotionAfterTheLastTakeoverIsPointedOut() {
+        promote(history, 1);
+        history.add(takeover(0, 1));
+        assertThat(takeoverReport().explain(LAST).text()).doesNotContain("--primary");
+        promote(history, 2);
+        ControlAnswer answer = takeoverReport().explain(LAST);
+        assertThat(answer.text()).endsWith("see pgwatchdog explain --primary");
+        assertThat(answer.data().toString()).doesNotContain("--primary");
+    }
+
     @Test
     void withoutAnyTakeoverItSaysSo() {
         ControlAnswer answer = takeoverReport().explain(LAST);

@@ -23,6 +23,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "  pgwatchdog explain",
             "  pgwatchdog explain --html takeover.html",
+            "  pgwatchdog explain --primary",
             "  pgwatchdog explain --list",
             "  pgwatchdog explain 3"
         })
@@ -37,6 +38,12 @@ final class ExplainCommand extends DaemonCommand {
 
     @Option(names = "--list", description = "List the takeovers that can be explained.")
     private boolean list;
+
+    @Option(
+            names = "--primary",
+            description =
+                    "Explain the latest failover or switchover of the PostgreSQL primary instead.")
+    private boolean primary;
 
     @Option(names = "--json", description = "Print one JSON document.")
     private boolean json;
@@ -54,7 +61,11 @@ final class ExplainCommand extends DaemonCommand {
             throw new BadConfiguration(
                     "pgwatchdog explain: --html goes with neither --list nor --json");
         }
-        ControlAnswer answer = daemon.ask(new ControlRequest.Explain(number(), list));
+        if (primary && (list || html != null || number() != 1)) {
+            throw new BadConfiguration(
+                    "pgwatchdog explain: --primary cannot be used with --list, --html or the number of an earlier takeover");
+        }
+        ControlAnswer answer = daemon.ask(new ControlRequest.Explain(number(), list, primary));
         if (json && answer.done()) {
             return print(answer.data().toString());
         }

@@ -14,8 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pgwatchdog.core.effect.NoticeCode;
+import org.pgwatchdog.replication.PromotionEvent;
 
-/// Finds the event codes in the sources. The core's codes are documented in [NoticeCode]. All other codes are string
+/// Finds the event codes in the sources. The core's codes are documented in [NoticeCode], and those of a promotion
+/// in [PromotionEvent]. All other codes are string
 /// literals in the daemon, which also records the events of the bridge, the virtual IP and replication.
 final class EventReference {
     private static final String CORE =
@@ -61,6 +63,7 @@ final class EventReference {
                 }
             }
         }
+        Arrays.stream(PromotionEvent.values()).forEach(code -> codes.add(code.name()));
         codes.removeIf(NO_CODE.asMatchPredicate());
         codes.removeAll(codesOfTheCore());
         return codes;

@@ -1,0 +1,175 @@
+package org.pgwatchdog.replication;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Succession;
+import org.pgwatchdog.replication.rules.Succession.Step;
+
+/// Records the events of one [Failover] for `pgwatchdog explain --primary`. It has no influence on any decision. Only
+/// one thread may use it.
+final class PromotionLog {
+    /// The maximum number of recorded steps, so that a blocked failover cannot fill the event history.
+    private static final int STEPS_MAX = 30;
+
+    private final Succession.Wish wish;
+    private final BiConsumer<PromotionEvent, String> events;
+    private final Set<String> steps = new HashSet<>();
+    private boolean planned;
+    private boolean started;
+    private boolean compared;
+    private boolean caughtUp;
+    private int chosen = -1;
+
+    PromotionLog(Succession.Wish wish, BiConsumer<PromotionEvent, String> events) {
+        this.wish = wish;
+        this.events = events;
+    }
+
+    /// Makes this the log of a switchover.
+    void planned() {
+        planned = true;
+    }
+
+    /// Records a step that is about to be executed. A repeated step is recorded only once.
+    void step(Step step, ClusterView view, Map<Integer, Report> reports) {
+        if (!started) {
+            started = true;
+            events.accept(PromotionEvent.PROMOTION_STARTED, cause(reports));
+        }
+        if (!compared && (step instanceof Step.CatchUp || step instanceof Step.Promote)) {
+            compared = true;
+            for (Report one : reports.values()) {
+                String detached = view.isAttached(one.backend()) ? "" : " (detached)";
+                events.accept(PromotionEvent.PROMOTION_CANDIDATE, describe(one) + detached);
+            }
+        }
+        caughtUp |= step instanceof Step.CatchUp;
+        String text =
+                switch (step) {
+                    case Step.Done _, Step.Promote _ -> "";
+                    case Step.Demote(int backend) -> "shutting down backend " + backend;
+                    case Step.CutOff(List<Integer> backends) ->
+                            "stopping the WAL receivers of backends " + backends;
+                    case Step.CatchUp(int backend, int source) ->
+                            "backend " + backend + " fetches missing WAL from backend " + source;
+                    case Step.Attach(int backend) -> "attaching backend " + backend;
+                    case Step.Wait(String reason) -> "waiting: " + reason;
+                };
+        if (!text.isEmpty() && steps.size() < STEPS_MAX && steps.add(text)) {
+            events.accept(PromotionEvent.PROMOTION_STEP, text);
+        }
+    }
+
+    /// Records that this standby is about to be promoted.
+    ///
+    /// @param lossBytes how much WAL it is known to lack
+    void promoting(Report successor, Map<Integer, Report> reports, long lossBytes) {
+        if (chosen == successor.backend()) {
+            return;
+        }
+        chosen = successor.backend();
+        events.accept(PromotionEvent.PROMOTION_LOSS, loss(successor, old(reports), lossBytes));
+        events.accept(
+                PromotionEvent.PROMOTION_CHOICE,
+                "promoting backend "
+                        + chosen
+                        + " at "
+                        + position(successor)
+                        + ", because "
+                        + reason(successor, reports));
+    }
+
+    /// Records the end of the failover, if it has promoted this backend.
+    void done(int primary) {
+        if (primary == chosen) {
+            boolean replaces = wish.lost() >= 0 && wish.lost() != primary;
+            events.accept(
+                    PromotionEvent.PRIMARY_CHANGED,
+                    "backend "
+                            + primary
+                            + (replaces ? " has replaced backend " + wish.lost() : " runs")
+                            + " as the primary");
+        }
+    }
+
+    private Report old(Map<Integer, Report> reports) {
+        return reports.getOrDefault(wish.lost(), Report.unknown(wish.lost()));
+    }
+
+    private String cause(Map<Integer, Report> reports) {
+        if (planned) {
+            return "switchover: backend " + wish.lost() + " was asked to hand over to a standby";
+        }
+        return (wish.forced() ? "forced promotion: " : "failover: ")
+                + (wish.lost() < 0
+                        ? "the cluster has no primary"
+                        : "the primary has to be replaced; " + describe(old(reports)));
+    }
+
+    private String reason(Report successor, Map<Integer, Report> reports) {
+        List<Report> others =
+                reports.values().stream()
+                        .filter(one -> one.is(Report.State.STANDBY) && one.backend() != chosen)
+                        .toList();
+        if (chosen == wish.preferred()) {
+            return "it is the requested successor";
+        }
+        if (others.isEmpty()) {
+            return "no other standby is available";
+        }
+        boolean ahead =
+                others.stream()
+                        .allMatch(one -> successor.hasAllOf(one) && !one.hasAllOf(successor));
+        return ahead && !caughtUp
+                ? "it has the most WAL"
+                : "no other eligible standby ranks higher";
+    }
+
+    /// The loss is known only if the old primary can write no more WAL and the end of its WAL has been read.
+    private static String loss(Report successor, Report old, long bytes) {
+        boolean isFinal =
+                switch (old.state()) {
+                    case STOPPED, CRASHED_PRIMARY, CRASHED_STANDBY, STANDBY, STARTING ->
+                            old.timeline() > 0;
+                    default -> false;
+                };
+        if (isFinal && bytes == 0 && successor.hasAllOf(old)) {
+            return "no WAL is lost: the successor has all WAL of backend " + old.backend();
+        }
+        if (isFinal && bytes > 0) {
+            return bytes + " bytes of WAL are lost: no available standby has received them";
+        }
+        return "the amount of lost WAL is unknown, because the old primary's final LSN could not be compared"
+                + (bytes > 0 ? "; at least " + bytes + " bytes are lost" : "");
+    }
+
+    private static String describe(Report one) {
+        String state =
+                switch (one.state()) {
+                    case PRIMARY -> "runs as a primary";
+                    case STANDBY -> "is a standby";
+                    case PROMOTING -> "is leaving recovery";
+                    case STARTING -> "is starting";
+                    case STOPPED -> "is shut down";
+                    case CRASHED_PRIMARY, CRASHED_STANDBY -> "has crashed";
+                    case EMPTY -> "has an empty data directory";
+                    case REPAIRING, AWAITS_COPY, DAMAGED -> "has no usable data directory";
+                    case UNKNOWN -> "does not respond";
+                };
+        return "backend "
+                + one.backend()
+                + " "
+                + state
+                + (one.timeline() > 0 ? " at " + position(one) : "");
+    }
+
+    private static String position(Report one) {
+        long lsn = one.position().offset();
+        return "LSN %X/%X on timeline %d".formatted(lsn >>> 32, lsn & 0xFFFFFFFFL, one.timeline());
+    }
+}
