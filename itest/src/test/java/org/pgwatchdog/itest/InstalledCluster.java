@@ -108,6 +108,10 @@ final class InstalledCluster implements AutoCloseable {
                         .formatted(packages, KEY, commands.replace("192.0.2.10", network.vip()));
         Command typed = machine(id).run(STEP, "bash", "-ec", script);
         System.out.printf("itest: pg%d# %s%n%s", id + 1, commands.strip() + "\n", typed.output());
+        if (!typed.succeeded()) {
+            String serverLog = sh(id, "tail -n 60 /var/log/postgresql/*.log || :");
+            System.out.println(status() + serverLog + logs());
+        }
         return typed.orThrow().output();
     }
 
@@ -156,7 +160,7 @@ final class InstalledCluster implements AutoCloseable {
 
     /// Waits until this backend is the primary, and all others are attached and stream from it.
     void awaitCluster(int primary) {
-        String standby = "standby +\\d+ +follows " + primary + " [^\n]*pgwatchdog_";
+        String standby = "standby +\\d+ +follows " + primary + "[ ,][^\n]*pgwatchdog_";
         awaitStatus(status ->
                 backends.stream()
                         .map(id ->
