@@ -46,6 +46,10 @@ final class CutOff {
                 || own.is(State.REPAIRING)) {
             source = Receiver.STRANGER;
             rejoins = true;
+        } else if (rejoins && (own.is(State.STOPPED) || own.is(State.CRASHED_STANDBY))) {
+            // The operator may have restored a backup. Its empty primary_conninfo would look
+            // as if a failover had stopped the WAL receiver.
+            source = Receiver.STRANGER;
         }
         if (report.is(State.PRIMARY) && report.backend() == primary) {
             primaryTimeline = report.timeline();

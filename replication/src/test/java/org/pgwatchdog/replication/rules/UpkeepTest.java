@@ -15,6 +15,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -141,6 +143,18 @@ final class UpkeepTest {
         assertThat(during(1, WELL)).isEmpty();
         assertThat(during(10, cutOff(1, 2, 200))).isEmpty();
         assertThat(during(10, down(1, State.STARTING, 2, 190))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STOPPED", "CRASHED_STANDBY"})
+    void aStandbyThatWasRestoredFromABackupFollowsOnCommand(State restored) {
+        assertThat(during(1, WELL)).isEmpty();
+        upkeep.ordered(now, Upkeep.Order.FOLLOW);
+        assertThat(during(1, down(1, restored, 2, 190))).containsExactly(Step.START);
+        assertThat(during(1, cutOff(1, 2, 190))).containsExactly(Step.FOLLOW);
+
+        assertThat(during(2, WELL)).containsExactly(Step.ATTACH);
+        assertThat(during(30, cutOff(1, 2, 200))).isEmpty();
     }
 
     @Test
