@@ -135,5 +135,7 @@ class MaintenanceIT extends ProcedureScenario {
         cluster.awaitStatus(status -> status.contains("Failover: ready. Backend 1"));
         cluster.sh(0, "systemctl kill -s KILL " + UNIT);
         cluster.awaitCluster(1);
+        assertThat(cluster.type(2, "pgwatchdog explain --primary"))
+                .contains("promoting backend 1 at LSN", "backend 1 has replaced backend 0");
     }
 }
