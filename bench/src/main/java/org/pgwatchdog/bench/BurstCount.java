@@ -1,12 +1,11 @@
 package org.pgwatchdog.bench;
-import org.pgwatchdog.core.RecordedStep;
 
 import java.time.Duration;
 import java.util.function.Consumer;
+import org.pgwatchdog.core.RecordedStep;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.MonotonicTime;
-import org.pgwatchdog.daemon.loop.Replay;
 
 /// The most messages of peers that simulated nodes have handled within a second, each for itself; heartbeats
 /// are not among them.

@@ -1,15 +1,14 @@
 package org.pgwatchdog.bench;
-import org.pgwatchdog.core.RecordedStep;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.core.RecordedStep;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.model.MonotonicTime;
-import org.pgwatchdog.daemon.loop.Replay;
 
 /// Counts the messages to peers that one simulated node sends once the start is behind it; heartbeats are not
 /// among them.
