@@ -2,7 +2,6 @@ package org.pgwatchdog.daemon;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +31,7 @@ import org.pgwatchdog.daemon.control.HookNotice;
 import org.pgwatchdog.daemon.loop.Driver;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.HistoryEntry;
+import org.pgwatchdog.daemon.status.PrimaryHistory;
 import org.pgwatchdog.replication.Order;
 
 /// Answers requests on the control socket. Decisions such as a switchover go through the core. Thread-safe.
@@ -104,7 +104,8 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
         return switch (request) {
             case ControlRequest.Status _ ->
                     services.statusJson()
-                            .thenApply(JsonParser::parseString)
+                            .thenApply(status ->
+                                    PrimaryHistory.addTo(status, services.history().entries()))
                             .thenApply(ControlAnswer::of);
             case ControlRequest.Stop _ -> {
                 services.stop("an operator asked for it");

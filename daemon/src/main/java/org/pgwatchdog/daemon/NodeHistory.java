@@ -11,6 +11,8 @@ import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.explain.BackendErrors;
+import org.pgwatchdog.daemon.explain.PrimaryHistorySync;
+import org.pgwatchdog.daemon.explain.QuestionQueue;
 import org.pgwatchdog.daemon.explain.TakeoverReport;
 import org.pgwatchdog.daemon.history.EventStore;
 import org.pgwatchdog.daemon.history.StateDirectoryWatch;
@@ -33,6 +35,7 @@ final class NodeHistory implements AutoCloseable {
     private final StateDirectoryWatch directory;
     private final TakeoverReport takeoverReport;
     private final BackendErrors backendErrors;
+    private final PrimaryHistorySync primaryChanges;
     private final EventCommand command;
 
     /// Creates the history of a node with these settings.
@@ -54,8 +57,10 @@ final class NodeHistory implements AutoCloseable {
         this.store =
                 new EventStore(file, problem -> notices.tell("HISTORY", NoticeLevel.WARN, problem));
         this.directory = new StateDirectoryWatch(file.resolveSibling(""), notices);
-        this.takeoverReport = new TakeoverReport(history, cluster, peers, wall);
-        this.backendErrors = new BackendErrors(history, cluster, peers, wall);
+        var queue = new QuestionQueue(peers);
+        this.takeoverReport = new TakeoverReport(history, cluster, queue, wall);
+        this.backendErrors = new BackendErrors(history, cluster, queue, wall);
+        this.primaryChanges = new PrimaryHistorySync(history, cluster, queue);
     }
 
     /// Reads the events of earlier runs and starts to store new ones. Call it only when no other daemon of this node
@@ -65,6 +70,7 @@ final class NodeHistory implements AutoCloseable {
         notices.tell("STARTED", NoticeLevel.INFO, "pgwatchdog " + Version.text() + " started");
         store.start(history);
         directory.start();
+        primaryChanges.start();
     }
 
     /// Whether this node can write to its `state_dir`.
@@ -110,6 +116,7 @@ final class NodeHistory implements AutoCloseable {
 
     @Override
     public void close() {
+        primaryChanges.close();
         directory.close();
         command.close();
         store.close();

@@ -137,5 +137,17 @@ class MaintenanceIT extends ProcedureScenario {
         cluster.awaitCluster(1);
         assertThat(cluster.type(2, "pgwatchdog explain --primary"))
                 .contains("promoting backend 1 at LSN", "backend 1 has replaced backend 0");
+        // The nodes that are not the leader must have copied the history.
+        for (int node : cluster.backends()) {
+            Await.untilTrue(
+                    "the failover and the switchover in the status of node " + node,
+                    STEP,
+                    () ->
+                            cluster.type(node, "pgwatchdog status")
+                                    .matches(
+                                            "(?s).*PRIMARY CHANGED[^\\n]*\\n[-0-9: ]{19} +0 +1 [^\\n]*failover\\n.*switchover.*"));
+        }
+        assertThat(cluster.type(2, "pgwatchdog explain"))
+                .contains("backend 1 has replaced backend 0");
     }
 }

@@ -11,7 +11,7 @@ import org.pgwatchdog.replication.rules.Succession;
 import org.pgwatchdog.replication.rules.Succession.Step;
 
 /// Records the events of one [Failover] for `pgwatchdog explain --primary`. It has no influence on any decision. Only
-/// one thread may use it.
+/// one thread may use it. [PromotionSummary] reads the texts of the cause, the loss and the result.
 final class PromotionLog {
     /// The maximum number of recorded steps, so that a blocked failover cannot fill the event history.
     private static final int STEPS_MAX = 30;
@@ -35,12 +35,17 @@ final class PromotionLog {
         planned = true;
     }
 
-    /// Records a step that is about to be executed. A repeated step is recorded only once.
-    void step(Step step, ClusterView view, Map<Integer, Report> reports) {
+    /// Records the cause, unless it has been recorded already.
+    void start(Map<Integer, Report> reports) {
         if (!started) {
             started = true;
             events.accept(PromotionEvent.PROMOTION_STARTED, cause(reports));
         }
+    }
+
+    /// Records a step that is about to be executed. A repeated step is recorded only once.
+    void step(Step step, ClusterView view, Map<Integer, Report> reports) {
+        start(reports);
         if (!compared && (step instanceof Step.CatchUp || step instanceof Step.Promote)) {
             compared = true;
             for (Report one : reports.values()) {
@@ -169,7 +174,6 @@ final class PromotionLog {
     }
 
     private static String position(Report one) {
-        long lsn = one.position().offset();
-        return "LSN %X/%X on timeline %d".formatted(lsn >>> 32, lsn & 0xFFFFFFFFL, one.timeline());
+        return one.position().toString().replaceFirst("(.+):(.+)", "LSN $2 on timeline $1");
     }
 }

@@ -3,8 +3,12 @@ package org.pgwatchdog.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.rules.Report;
@@ -45,5 +49,48 @@ class PromotionLogTest {
     void aPrimaryThatWasNotPromotedHereIsNoChange() {
         log.done(1);
         assertThat(events).isEmpty();
+    }
+
+    @Test
+    void theSummaryIsReadFromTheEvents() {
+        Report stopped =
+                new Report(
+                        0,
+                        Report.State.STOPPED,
+                        "1",
+                        new WalPosition(1, 0x20),
+                        Report.Server.UNKNOWN,
+                        Trouble.NONE);
+        assertThat(summary(new Succession.Wish(0, 1, false, stopped), true, stopped, 0))
+                .contains(
+                        new PromotionSummary(
+                                "switchover", OptionalInt.of(0), 1, OptionalLong.of(0)));
+        assertThat(summary(new Succession.Wish(0, -1, false, stopped), false, stopped, 96))
+                .contains(
+                        new PromotionSummary(
+                                "failover", OptionalInt.of(0), 1, OptionalLong.of(96)));
+        Report silent = Report.unknown(0);
+        assertThat(summary(new Succession.Wish(-1, 1, true, silent), false, silent, 96))
+                .contains(
+                        new PromotionSummary(
+                                "forced promotion", OptionalInt.empty(), 1, OptionalLong.empty()));
+        assertThat(PromotionSummary.read("", "", "backend 1 runs as the primary")).isEmpty();
+    }
+
+    private static Optional<PromotionSummary> summary(
+            Succession.Wish wish, boolean planned, Report old, long lossBytes) {
+        Map<PromotionEvent, String> texts = new EnumMap<>(PromotionEvent.class);
+        var promotion = new PromotionLog(wish, texts::put);
+        if (planned) {
+            promotion.planned();
+        }
+        Map<Integer, Report> reports = Map.of(0, old, 1, standby(1, 0x20));
+        promotion.start(reports);
+        promotion.promoting(standby(1, 0x20), reports, lossBytes);
+        promotion.done(1);
+        return PromotionSummary.read(
+                texts.getOrDefault(PromotionEvent.PROMOTION_STARTED, ""),
+                texts.getOrDefault(PromotionEvent.PROMOTION_LOSS, ""),
+                texts.getOrDefault(PromotionEvent.PRIMARY_CHANGED, ""));
     }
 }

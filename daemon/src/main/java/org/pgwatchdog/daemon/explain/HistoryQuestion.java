@@ -7,6 +7,7 @@ import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.json.JsonIn;
 import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.status.HistoryEntry;
+import org.pgwatchdog.daemon.status.PrimaryHistory;
 
 /// A question to another node about its history.
 sealed interface HistoryQuestion {
@@ -21,6 +22,10 @@ sealed interface HistoryQuestion {
 
     /// Asks for the events of the latest promotion that the node has carried out.
     record Promotions() implements HistoryQuestion {}
+
+    /// Asks for one event for each change of the primary that the node knows of. A node of an earlier release takes this
+    /// for [Promotions], or does not answer. [PrimaryHistory] can read both answers.
+    record PrimaryChanges() implements HistoryQuestion {}
 
     /// Asks for the newest errors about backends.
     record OfBackends() implements HistoryQuestion {}
@@ -41,6 +46,7 @@ sealed interface HistoryQuestion {
                     newest(TAKEOVER_FACTS_MAX, facts, fact -> fact.takeover().isPresent());
             case Promotions _ ->
                     newest(PROMOTION_EVENTS_MAX, PrimaryChange.eventsOfLatest(facts), _ -> true);
+            case PrimaryChanges _ -> PrimaryHistory.events(facts);
             case OfBackends _ ->
                     newest(
                             BACKEND_ERRORS_MAX,
@@ -68,6 +74,8 @@ sealed interface HistoryQuestion {
                 switch (this) {
                     case Takeovers _ -> new JsonOut().put("ask", "takeovers");
                     case Promotions _ -> new JsonOut().put("ask", "promotions");
+                    case PrimaryChanges _ ->
+                            new JsonOut().put("ask", "promotions").put("summaries", true);
                     case OfBackends _ -> new JsonOut().put("ask", "backends");
                     case Window(long from, long until) ->
                             new JsonOut()
@@ -86,10 +94,10 @@ sealed interface HistoryQuestion {
         JsonIn json = JsonIn.parse(text);
         return switch (json.text("ask")) {
             case "takeovers" -> new Takeovers();
-            case "promotions" -> new Promotions();
+            case "promotions" -> json.flag("summaries") ? new PrimaryChanges() : new Promotions();
             case "backends" -> new OfBackends();
             case "window" -> new Window(json.wholeLong("from"), json.wholeLong("until"));
-            default -> throw new IllegalArgumentException("no question: " + text);
+            default -> throw new IllegalArgumentException("unknown question: " + text);
         };
     }
 }

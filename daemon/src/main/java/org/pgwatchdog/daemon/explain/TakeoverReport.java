@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.explain;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,12 +17,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.core.model.HybridTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.peer.HistoryProvider;
 import org.pgwatchdog.daemon.status.EventHistory;
+import org.pgwatchdog.daemon.status.PrimaryHistory;
+import org.pgwatchdog.daemon.status.Promotion;
 
 /// Explains why a takeover happened. It asks all pgwatchdog nodes in parallel for their events, over the connections on
 /// which they have identified themselves, and answers the same question from peers. The report names nodes that cannot
@@ -30,11 +34,8 @@ public final class TakeoverReport implements HistoryProvider {
     /// How long the node waits for all answers to one question.
     private static final Duration GATHER_TIMEOUT = Duration.ofSeconds(5);
 
-    /// How long the explanation of a takeover waits for answers about promotions. Older nodes never send one.
-    private static final Duration HINT_TIMEOUT = Duration.ofMillis(500);
-
-    private static final String HINT =
-            "The PostgreSQL primary has changed since this takeover; see pgwatchdog explain --primary";
+    /// The JSON member of an explanation that is true if the primary has changed since the latest takeover.
+    public static final String PRIMARY_CHANGED_SINCE = "primaryChangedSince";
 
     private final EventHistory history;
     private final Supplier<CompletableFuture<ClusterSnapshot>> cluster;
@@ -94,23 +95,34 @@ public final class TakeoverReport implements HistoryProvider {
     private ControlAnswer explainPrimary(ClusterSnapshot now) {
         CollectedHistories told = gather(now, new HistoryQuestion.Promotions(), List.of());
         Optional<PrimaryChange> change = PrimaryChange.latest(told);
+        List<Integer> silent = told.missing().stream().map(PeerHistory.Missing::id).toList();
+        String missing = silent.isEmpty() ? "" : "; nodes that did not answer: " + silent;
+        Optional<Promotion> later =
+                change.isEmpty()
+                        ? PrimaryHistory.in(history.entries()).stream().findFirst()
+                        : promotionAfter(change.get().events().getLast().stamp());
+        if (later.isPresent()) {
+            return ControlAnswer.failed(
+                    "the latest change of the primary was a "
+                            + later.get().toText()
+                            + ", but its details are not available from the node that carried it out"
+                            + missing);
+        }
         if (change.isEmpty()) {
-            List<Integer> silent = told.missing().stream().map(PeerHistory.Missing::id).toList();
             return ControlAnswer.failed(
                     "no change of the primary is in the event history; only promotions with manage_replication = on are recorded"
-                            + (silent.isEmpty() ? "" : "; nodes that did not answer: " + silent));
+                            + missing);
         }
         return change.get()
                 .explain(
                         gather(now, change.get().window(), told.missing()), ZoneId.systemDefault());
     }
 
-    private boolean hasPrimaryChangedSince(
-            ClusterTakeover takeover, ClusterSnapshot now, List<PeerHistory.Missing> silent) {
-        return PrimaryChange.latest(
-                        gather(now, new HistoryQuestion.Promotions(), silent, HINT_TIMEOUT))
-                .filter(change -> change.stamp().compareTo(takeover.stamp()) > 0)
-                .isPresent();
+    /// The latest change of the primary that this node knows of, if it ended after this moment.
+    private Optional<Promotion> promotionAfter(HybridTime moment) {
+        return PrimaryHistory.in(history.entries()).stream()
+                .findFirst()
+                .filter(latest -> latest.stamp().compareTo(moment) > 0);
     }
 
     private static ControlAnswer list(List<ClusterTakeover> takeovers) {
@@ -138,11 +150,16 @@ public final class TakeoverReport implements HistoryProvider {
                 gather(now, MergedTimeline.windowOf(wanted, next), told.missing());
         MergedTimeline timeline = MergedTimeline.of(wanted, histories);
         String text = TimelineText.of(timeline, histories, ZoneId.systemDefault());
-        boolean hint = number == 1 && hasPrimaryChangedSince(wanted, now, histories.missing());
-        return new ControlAnswer(
-                true,
-                hint ? text.stripTrailing() + "\n" + HINT : text,
-                TimelineJson.of(timeline, histories));
+        Optional<Promotion> later = number == 1 ? promotionAfter(wanted.stamp()) : Optional.empty();
+        JsonObject json = TimelineJson.of(timeline, histories);
+        if (later.isPresent()) {
+            json.addProperty(PRIMARY_CHANGED_SINCE, true);
+            text +=
+                    "\n\nThis takeover was followed by a PostgreSQL "
+                            + later.get().toText()
+                            + "; see pgwatchdog explain --primary";
+        }
+        return new ControlAnswer(true, text, json);
     }
 
     private HistoryAnswer own(HistoryQuestion question) {
@@ -152,14 +169,6 @@ public final class TakeoverReport implements HistoryProvider {
     /// @param silent nodes without an answer to the previous question; they are not asked again
     private CollectedHistories gather(
             ClusterSnapshot now, HistoryQuestion question, List<PeerHistory.Missing> silent) {
-        return gather(now, question, silent, GATHER_TIMEOUT);
-    }
-
-    private CollectedHistories gather(
-            ClusterSnapshot now,
-            HistoryQuestion question,
-            List<PeerHistory.Missing> silent,
-            Duration timeout) {
         List<CompletableFuture<PeerHistory>> asked = new ArrayList<>();
         List<NodeSnapshot> askedNodes = new ArrayList<>();
         List<PeerHistory.Missing> missing = new ArrayList<>(silent);
@@ -173,7 +182,7 @@ public final class TakeoverReport implements HistoryProvider {
                         new PeerHistory.Missing(
                                 id, node.name(), "a native, which keeps no history to ask for"));
             } else {
-                asked.add(ask(node, question, timeout));
+                asked.add(ask(node, question));
                 askedNodes.add(node);
             }
         }
@@ -194,11 +203,10 @@ public final class TakeoverReport implements HistoryProvider {
                 now.local().value(), witnesses, missing, now.legacy().isPresent());
     }
 
-    private CompletableFuture<PeerHistory> ask(
-            NodeSnapshot node, HistoryQuestion question, Duration timeout) {
+    private CompletableFuture<PeerHistory> ask(NodeSnapshot node, HistoryQuestion question) {
         Instant asked = wall.instant();
         return peers.ask(node.id(), question.toBytes())
-                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .orTimeout(GATHER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .thenApply(bytes -> {
                     Instant heard = wall.instant();
                     HistoryAnswer answer = HistoryAnswer.parse(bytes);

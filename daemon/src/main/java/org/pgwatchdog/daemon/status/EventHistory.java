@@ -33,7 +33,7 @@ public final class EventHistory {
     }
 
     public void add(String code, NoticeLevel level, String text) {
-        add(code, level, text, Optional.empty());
+        add(code, level, text, Optional.empty(), Optional.empty());
     }
 
     /// Records a change of leadership: once when the new leader is known, and once when it holds the virtual IP.
@@ -42,11 +42,35 @@ public final class EventHistory {
                 takeover.acquire().isPresent() ? HistoryEntry.TAKEOVER_DONE : HistoryEntry.TAKEOVER,
                 NoticeLevel.INFO,
                 takeover.toText(),
-                Optional.of(takeover));
+                Optional.of(takeover),
+                Optional.empty());
+    }
+
+    /// Records a change of the primary that another node knows of, unless it is known here. A change that precedes all
+    /// events of a full history is ignored. Otherwise the nodes would keep copying it back to each other.
+    public synchronized void add(Promotion promotion) {
+        List<Promotion> known = PrimaryHistory.in(entries());
+        boolean expired =
+                (entries.size() == ENTRIES_MAX
+                                && promotion.stamp().compareTo(entries.getFirst().stamp()) < 0)
+                        || (known.size() == PrimaryHistory.CHANGES_MAX
+                                && promotion.stamp().compareTo(known.getLast().stamp()) < 0);
+        if (!expired && known.stream().noneMatch(one -> one.stamp().equals(promotion.stamp()))) {
+            add(
+                    HistoryEntry.PRIMARY_CHANGE_SEEN,
+                    NoticeLevel.INFO,
+                    "another node has reported a " + promotion.toText(),
+                    Optional.empty(),
+                    Optional.of(promotion));
+        }
     }
 
     private synchronized void add(
-            String code, NoticeLevel level, String text, Optional<Takeover> takeover) {
+            String code,
+            NoticeLevel level,
+            String text,
+            Optional<Takeover> takeover,
+            Optional<Promotion> promotion) {
         HistoryEntry entry =
                 new HistoryEntry(
                         ++sequence,
@@ -55,7 +79,8 @@ public final class EventHistory {
                         code,
                         level,
                         HistoryEntry.cut(text),
-                        takeover);
+                        takeover,
+                        promotion);
         keep(entry);
         followers.forEach(follower -> follower.accept(entry));
     }

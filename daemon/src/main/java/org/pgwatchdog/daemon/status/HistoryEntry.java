@@ -19,6 +19,7 @@ import org.pgwatchdog.daemon.json.JsonOut;
 /// @param stamp the time on this node's hybrid clock, which orders the events of several nodes
 /// @param code the stable name of the kind of event: a notice code, or a code of the daemon
 /// @param takeover present if the event is a change of leadership
+/// @param promotion present if the event summarizes a change of the primary
 public record HistoryEntry(
         long sequence,
         Instant at,
@@ -26,12 +27,16 @@ public record HistoryEntry(
         String code,
         NoticeLevel level,
         String text,
-        Optional<Takeover> takeover) {
+        Optional<Takeover> takeover,
+        Optional<Promotion> promotion) {
     /// The code for a change of leadership as this node saw it.
     public static final String TAKEOVER = "TAKEOVER";
 
     /// The code for a new leader that now holds the virtual IP.
     public static final String TAKEOVER_DONE = "TAKEOVER_DONE";
+
+    /// The code for a change of the primary that another node has carried out.
+    static final String PRIMARY_CHANGE_SEEN = "PRIMARY_CHANGE_SEEN";
 
     /// The code for what the bridge says about backends and the operator's commands for them.
     public static final String BRIDGE = "BRIDGE";
@@ -50,15 +55,27 @@ public record HistoryEntry(
     public HistoryEntry {
         if (sequence < 1 || sequence > SEQUENCE_MAX) {
             throw new IllegalArgumentException(
-                    "fact " + sequence + " is not within 1.." + SEQUENCE_MAX);
+                    "the event number " + sequence + " is not within 1.." + SEQUENCE_MAX);
         }
         if (code.isEmpty() || code.length() > CODE_LENGTH_MAX) {
             throw new IllegalArgumentException(
-                    "a fact's code of "
+                    "an event code of "
                             + code.length()
                             + " characters is not within 1.."
                             + CODE_LENGTH_MAX);
         }
+    }
+
+    /// An event that does not summarize a change of the primary.
+    public HistoryEntry(
+            long sequence,
+            Instant at,
+            HybridTime stamp,
+            String code,
+            NoticeLevel level,
+            String text,
+            Optional<Takeover> takeover) {
+        this(sequence, at, stamp, code, level, text, takeover, Optional.empty());
     }
 
     public JsonObject toJson() {
@@ -70,6 +87,7 @@ public record HistoryEntry(
                 .put("level", level.name())
                 .put("text", text)
                 .putIfPresent("takeover", takeover.map(Takeover::toJson))
+                .putIfPresent("promotion", promotion.map(Promotion::toJson))
                 .tree();
     }
 
@@ -103,7 +121,8 @@ public record HistoryEntry(
                 json.text("code"),
                 NoticeLevel.valueOf(json.text("level")),
                 cut(json.text("text")),
-                json.optional("takeover", json::object).map(Takeover::of));
+                json.optional("takeover", json::object).map(Takeover::of),
+                json.optional("promotion", json::object).map(Promotion::of));
     }
 
     /// One line for people, with local time in `zone`.
@@ -123,6 +142,11 @@ public record HistoryEntry(
     }
 
     HistoryEntry numbered(long number) {
-        return new HistoryEntry(number, at, stamp, code, level, text, takeover);
+        return new HistoryEntry(number, at, stamp, code, level, text, takeover, promotion);
+    }
+
+    HistoryEntry with(Promotion summary) {
+        return new HistoryEntry(
+                sequence, at, stamp, code, level, text, takeover, Optional.of(summary));
     }
 }

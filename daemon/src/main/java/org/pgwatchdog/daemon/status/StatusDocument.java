@@ -25,6 +25,7 @@ import org.pgwatchdog.lifecheck.detect.Suspicion;
 import org.pgwatchdog.vip.Region;
 
 /// The status of the cluster as one node sees it, as JSON (`status --json`). Fields may be added, but never renamed.
+/// [PrimaryHistory#addTo] adds the changes of the primary.
 ///
 /// @param suspicions for peers that send heartbeats
 /// @param heartbeat the time since a peer's last heartbeat; empty if there was none, or if heartbeats are not used

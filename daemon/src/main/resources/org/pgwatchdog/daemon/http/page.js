@@ -186,6 +186,14 @@ function showFailover(forecast) {
     : el("span", "bad", "Failover: NOT POSSIBLE: ", word(forecast.obstacle), "."));
 }
 
+/** Shows the failovers and switchovers of PostgreSQL, newest first. */
+function showPrimaryChanges(changes = []) {
+  $("primaries").hidden = !changes.length;
+  $("primaries").querySelector("tbody").replaceChildren(...changes.map(({at, kind, from, to, lostBytes}) => el("tr", "",
+    ...[when(at), word(kind), from === null ? "no primary" : `PostgreSQL ${from}`, `PostgreSQL ${to}`,
+      lostBytes === null ? "unknown" : lostBytes ? bytes(lostBytes) : "none"].map(text => el("td", "", text)))));
+}
+
 /** Draws who is served by whom, and whom this node hears. */
 function drawWays() {
   const s = shown;
@@ -371,6 +379,7 @@ function show(s) {
   $("backends").replaceChildren(...s.backends.map(backendCard));
   $("backends").hidden = !s.backends.length;
   showFailover(s.failover);
+  showPrimaryChanges(s.primaryChanges);
   drawWays();
   followTakeovers(s.lastTakeover);
   // Not while somebody reads in it.

@@ -23,6 +23,7 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.HistoryEntry;
+import org.pgwatchdog.daemon.status.PrimaryHistory;
 import org.pgwatchdog.daemon.status.Takeover;
 
 class TakeoverReportTest {
@@ -132,13 +133,30 @@ class TakeoverReportTest {
 
     @Test
     void onlyAPromotionAfterTheLastTakeoverIsPointedOut() {
-        promote(history, 1);
+        PrimaryHistorySyncTest.failOver(history, 0, 1);
         history.add(takeover(0, 1));
-        assertThat(takeoverReport().explain(LAST).text()).doesNotContain("--primary");
-        promote(history, 2);
+        ControlAnswer before = takeoverReport().explain(LAST);
+        assertThat(before.text()).doesNotContain("--primary");
+        assertThat(before.data().toString()).doesNotContain("primaryChangedSince");
+        PrimaryHistorySyncTest.failOver(history, 1, 2);
         ControlAnswer answer = takeoverReport().explain(LAST);
-        assertThat(answer.text()).endsWith("see pgwatchdog explain --primary");
-        assertThat(answer.data().toString()).doesNotContain("--primary");
+        assertThat(answer.text())
+                .contains("failover from backend 1 to backend 2")
+                .endsWith("see pgwatchdog explain --primary");
+        assertThat(answer.data().toString()).contains("\"primaryChangedSince\":true");
+        assertThat(takeoverReport().explain(ControlRequest.Explain.PRIMARY).done()).isTrue();
+    }
+
+    @Test
+    void anOlderPromotionIsNotExplainedInPlaceOfTheLatest() {
+        PrimaryHistorySyncTest.failOver(history, 0, 1);
+        var lost = new EventHistory(InstantSource.offset(wall, Duration.ofSeconds(1)));
+        PrimaryHistorySyncTest.failOver(lost, 1, 2);
+        history.add(PrimaryHistory.in(lost.entries()).getFirst());
+        ControlAnswer answer = takeoverReport().explain(ControlRequest.Explain.PRIMARY);
+        assertThat(answer.done()).isFalse();
+        assertThat(answer.text())
+                .contains("failover from backend 1 to backend 2", "did not answer: [1]");
     }
 
     @Test

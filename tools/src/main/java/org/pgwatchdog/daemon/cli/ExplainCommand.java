@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.explain.StoryPage;
+import org.pgwatchdog.daemon.explain.TakeoverReport;
+import org.pgwatchdog.daemon.json.JsonIn;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -15,9 +17,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "explain",
         description = {
-            "Shows why a takeover happened.",
-            "Prints the reason, how long each phase took, how the nodes voted, and the events of all nodes"
-                    + " that can be reached in one timeline. Run it on any node"
+            "Shows why the virtual IP moved or the PostgreSQL primary changed.",
+            "Without arguments, it explains the more recent of these two changes. It prints the reason,"
+                    + " the duration of each step, and the events of all reachable nodes in one timeline. Run it on any node"
                     + " (docs/explain.md)."
         },
         footer = {
@@ -34,7 +36,7 @@ final class ExplainCommand extends DaemonCommand {
             arity = "0..1",
             paramLabel = "last|N",
             description = "The takeover to explain: last, or a number from --list.")
-    private String which = LAST;
+    private @Nullable String which;
 
     @Option(names = "--list", description = "List the takeovers that can be explained.")
     private boolean list;
@@ -59,7 +61,7 @@ final class ExplainCommand extends DaemonCommand {
     public Integer call() throws Exception {
         if (html != null && (list || json)) {
             throw new BadConfiguration(
-                    "pgwatchdog explain: --html goes with neither --list nor --json");
+                    "pgwatchdog explain: --html cannot be used with --list or --json");
         }
         if (primary && (list || html != null || number() != 1)) {
             throw new BadConfiguration(
@@ -72,7 +74,26 @@ final class ExplainCommand extends DaemonCommand {
         if (html != null && answer.done()) {
             return print(write(answer, html));
         }
-        return print(answer);
+        boolean plain = which == null && !list && !primary && !json && html == null;
+        return print(plain ? moreRecent(answer) : answer);
+    }
+
+    /// Explains the latest change of the primary instead of this takeover, if that change is more recent.
+    private ControlAnswer moreRecent(ControlAnswer takeover) throws IOException, BadConfiguration {
+        if (takeover.done()
+                && !JsonIn.of(takeover.data()).flag(TakeoverReport.PRIMARY_CHANGED_SINCE)) {
+            return takeover;
+        }
+        ControlAnswer change = daemon.ask(ControlRequest.Explain.PRIMARY);
+        if (!change.done()) {
+            return takeover;
+        }
+        return ControlAnswer.done(
+                "The most recent change was a change of the PostgreSQL primary.\n\n"
+                        + change.text()
+                        + (takeover.done()
+                                ? "\n\nFor the latest takeover of the virtual IP, see pgwatchdog explain last"
+                                : ""));
     }
 
     private static ControlAnswer write(ControlAnswer story, Path file) {
@@ -86,7 +107,7 @@ final class ExplainCommand extends DaemonCommand {
 
     private int number() throws BadConfiguration {
         try {
-            int number = which.equals(LAST) ? 1 : Integer.parseInt(which);
+            int number = which == null || which.equals(LAST) ? 1 : Integer.parseInt(which);
             if (number >= 1) {
                 return number;
             }
@@ -96,6 +117,6 @@ final class ExplainCommand extends DaemonCommand {
         throw new BadConfiguration(
                 "pgwatchdog explain: '"
                         + which
-                        + "' is no takeover; valid: last, or a number from --list");
+                        + "' does not identify a takeover; specify last or a number from --list");
     }
 }

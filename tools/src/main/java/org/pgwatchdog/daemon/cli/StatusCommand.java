@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
             "Shows the cluster as the local node sees it.",
             "The output includes this node's state, the leader, the quorum, the virtual IP, one"
                     + " line for each node and each backend, and the latest warnings. With"
-                    + " manage_replication, it also shows whether a failover would succeed now."
+                    + " manage_replication, it also shows whether a failover would succeed now, and the latest changes of the primary."
                     + " Exit code 0 means that the daemon responded, not that the cluster is"
                     + " healthy."
         },

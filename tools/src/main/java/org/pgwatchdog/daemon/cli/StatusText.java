@@ -27,6 +27,9 @@ final class StatusText {
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss");
     private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB");
 
+    /// The number of changes of the primary that are shown. The JSON has more.
+    private static final int PRIMARY_CHANGES_MAX = 5;
+
     private final StringBuilder text = new StringBuilder();
     private final Status status;
     private final Status.Vip vip;
@@ -56,6 +59,7 @@ final class StatusText {
         shown.nodes();
         shown.backends(answers);
         shown.failover();
+        shown.primaryChanges();
         shown.warnings(warnings);
         return shown.text.toString().stripTrailing();
     }
@@ -391,6 +395,25 @@ final class StatusText {
         };
     }
 
+    private void primaryChanges() {
+        if (status.primaryChanges().isEmpty()) {
+            return;
+        }
+        var table = new TextTable(List.of("PRIMARY CHANGED", "FROM", "TO", "LOST WAL", "KIND"));
+        for (Status.PrimaryChange change :
+                status.primaryChanges().stream().limit(PRIMARY_CHANGES_MAX).toList()) {
+            Long lost = change.lostBytes();
+            table.row()
+                    .cell(time(change.at()))
+                    .cell(orDash(change.from()))
+                    .cell(Integer.toString(change.to()))
+                    .cell(lost == null ? "unknown" : lost == 0 ? "none" : bytes(lost))
+                    .cell(change.kind());
+        }
+        text.append('\n');
+        table.appendTo(text, WIDTH, 4, colours);
+    }
+
     private void warnings(List<HistoryEntry> warnings) {
         if (warnings.isEmpty()) {
             return;
@@ -434,11 +457,15 @@ final class StatusText {
 
     /// " since " and the local time, in whole seconds.
     private String since(@Nullable String moment) {
+        return " since " + time(moment);
+    }
+
+    private String time(@Nullable String moment) {
         String written = orDash(moment);
         try {
-            return " since " + TIME.format(Instant.parse(written).atZone(zone));
+            return TIME.format(Instant.parse(written).atZone(zone));
         } catch (DateTimeParseException _) {
-            return " since " + written;
+            return written;
         }
     }
 

@@ -28,11 +28,13 @@ public record Status(
         @Nullable String noPrimary,
         @Nullable Failover failover,
         @Nullable Takeover lastTakeover,
+        List<PrimaryChange> primaryChanges,
         List<String> problems) {
     private static final Gson GSON = new Gson();
 
     public Status {
         backends = requireNonNullElse(backends, List.of());
+        primaryChanges = requireNonNullElse(primaryChanges, List.of());
         problems = requireNonNullElse(problems, List.of());
     }
 
@@ -256,6 +258,13 @@ public record Status(
             remedy = requireNonNullElse(remedy, "");
         }
     }
+
+    /// A failover or switchover of the primary.
+    ///
+    /// @param from null if the cluster had no primary
+    /// @param lostBytes null if the amount of lost WAL is unknown
+    public record PrimaryChange(
+            String at, String kind, @Nullable Integer from, int to, @Nullable Long lostBytes) {}
 
     public record Takeover(Phases phasesMs) {}
 

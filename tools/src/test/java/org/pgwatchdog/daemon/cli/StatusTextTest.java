@@ -409,6 +409,27 @@ class StatusTextTest {
                 .doesNotContain("backend 1");
     }
 
+    @Test
+    void theChangesOfThePrimaryAreListed() {
+        String members =
+                """
+                backends:[],primaryChanges:[
+                 {at:'2026-01-31T11:30:00.5Z',kind:'forced promotion',from:null,to:0,lostBytes:null},
+                 {at:'2026-01-31T11:20:00Z',kind:failover,from:1,to:2,lostBytes:96},
+                 {at:'2026-01-31T11:00:00Z',kind:switchover,from:0,to:1,lostBytes:0}]
+                """;
+        String old = json("null", "null", "null", "[]");
+        assertThat(text(old)).doesNotContain("PRIMARY CHANGED");
+        assertThat(text(old.replace("\"backends\":[]", members)))
+                .endsWith(
+                        """
+                        PRIMARY CHANGED      FROM  TO  LOST WAL  KIND
+                        2026-01-31 11:30:00  -     0   unknown   forced promotion
+                        2026-01-31 11:20:00  1     2   96 B      failover
+                        2026-01-31 11:00:00  0     1   none      switchover\
+                        """);
+    }
+
     private static String withFailover(String state, String trouble, String failover) {
         String members =
                 """

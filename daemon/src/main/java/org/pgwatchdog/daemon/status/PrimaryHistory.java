@@ -1,0 +1,60 @@
+package org.pgwatchdog.daemon.status;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.pgwatchdog.core.model.HybridTime;
+import org.pgwatchdog.daemon.json.JsonOut;
+import org.pgwatchdog.replication.PromotionEvent;
+import org.pgwatchdog.replication.PromotionSummary;
+
+/// Finds the changes of the primary in one node's events: those that the node has carried out, and those that it has
+/// copied from other nodes. Pure.
+public final class PrimaryHistory {
+    /// The maximum number of changes in the status and in an answer to a peer. The oldest are left out.
+    static final int CHANGES_MAX = 20;
+
+    private PrimaryHistory() {}
+
+    /// The changes, newest first.
+    public static List<Promotion> in(List<HistoryEntry> events) {
+        return events(events).reversed().stream().flatMap(one -> one.promotion().stream()).toList();
+    }
+
+    /// One event for each change, oldest first. Each has its [HistoryEntry#promotion].
+    public static List<HistoryEntry> events(List<HistoryEntry> events) {
+        var found = new TreeMap<HybridTime, HistoryEntry>();
+        String cause = "";
+        String loss = "";
+        for (HistoryEntry event : events) {
+            Optional<Promotion> promotion = event.promotion();
+            if (is(event, PromotionEvent.PROMOTION_STARTED)) {
+                cause = event.text();
+                loss = "";
+            } else if (is(event, PromotionEvent.PROMOTION_LOSS)) {
+                loss = event.text();
+            } else if (is(event, PromotionEvent.PRIMARY_CHANGED) && promotion.isEmpty()) {
+                promotion =
+                        PromotionSummary.read(cause, loss, event.text())
+                                .map(summary -> new Promotion(event.at(), event.stamp(), summary));
+            }
+            promotion.ifPresent(one -> found.put(one.stamp(), event.with(one)));
+        }
+        return found.values().stream().skip(Math.max(0, found.size() - CHANGES_MAX)).toList();
+    }
+
+    /// Adds the member `primaryChanges` to the result of [StatusDocument#toJson].
+    public static JsonObject addTo(String status, List<HistoryEntry> events) {
+        JsonObject json = JsonParser.parseString(status).getAsJsonObject();
+        json.add(
+                "primaryChanges",
+                JsonOut.element(in(events).stream().map(Promotion::toJson).toList()));
+        return json;
+    }
+
+    private static boolean is(HistoryEntry event, PromotionEvent code) {
+        return event.code().equals(code.name());
+    }
+}
