@@ -360,6 +360,26 @@ public final class Prerequisites {
         return lacks;
     }
 
+    /// The privileges with which `replication_user` can read the rules of pg_hba.conf for a [PrimaryComparison], unless it has
+    /// them. Replication does not need them. They are not offered if they would reveal the password for an LDAP or RADIUS server.
+    public List<Lack> ofComparison() throws IOException {
+        if (number("server_version_num") < 120_000
+                || (hasRole()
+                        && isTrue(
+                                ServerProfile.READS_ACCESS_RULES.formatted(
+                                        Sql.literal(plan.user()))))
+                || isTrue(
+                        "EXISTS (SELECT FROM pg_hba_file_rules WHERE options::text ~* 'passw|secret')")) {
+            return List.of();
+        }
+        return List.of(
+                new Lack(
+                        Place.ROLE,
+                        "GRANT SELECT ON pg_hba_file_rules TO %1$s; GRANT EXECUTE ON FUNCTION pg_hba_file_rules() TO %1$s;"
+                                .formatted(identifier(plan.user())),
+                        "to compare pg_hba.conf with that of the other hosts"));
+    }
+
     /// What the server lacks for a role that only checks health and replication. Without `pg_read_all_stats`, most columns of
     /// `pg_stat_replication` and `pg_stat_wal_receiver` are null.
     public List<Lack> ofCheckRole(String name) throws IOException {

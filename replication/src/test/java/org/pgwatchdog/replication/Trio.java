@@ -160,7 +160,7 @@ final class Trio implements AutoCloseable {
         return this;
     }
 
-    private ReplicationPlan plan() {
+    ReplicationPlan plan() {
         return new ReplicationPlan(
                 ALL.stream()
                         .map(id ->

@@ -1,0 +1,78 @@
+package org.pgwatchdog.replication;
+
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// Compares the pg_hba.conf of this host with that of the primary. The rules that `setup` writes are left out: [Prerequisites]
+/// checks them, and they may differ, because each host resolves the host names itself.
+///
+/// @param user `replication_user`
+/// @param hosts the addresses of the backends' hosts
+record AccessRuleComparison(String user, Set<InetAddress> hosts) {
+    List<Difference> between(ServerProfile primary, ServerProfile local) {
+        if (primary.accessRules().isEmpty()) {
+            return List.of(
+                    Difference.notCompared(
+                            "pg_hba.conf was not compared, because the role "
+                                    + user
+                                    + " may not read the primary's rules",
+                            "compare the files yourself, or see \"What the comparison reads\" in existing-server.md"));
+        }
+        if (local.accessRules().isEmpty()) {
+            return List.of(
+                    Difference.notCompared(
+                            "pg_hba.conf was not compared, because the rules of this host could not be read",
+                            "compare the files yourself"));
+        }
+        List<String> theirs = lines(primary.accessRules().get());
+        List<String> ours = lines(local.accessRules().get());
+        String file = local.value("hba_file");
+        List<Difference> found = new ArrayList<>();
+        for (String line : theirs.stream().filter(one -> !ours.contains(one)).toList()) {
+            found.add(
+                    Difference.warning(
+                            "pg_hba.conf on this host lacks the primary's rule \"" + line + "\"",
+                            "add it to " + file + " at the same position, and reload PostgreSQL"));
+        }
+        for (String line : ours.stream().filter(one -> !theirs.contains(one)).toList()) {
+            found.add(
+                    Difference.warning(
+                            "pg_hba.conf on this host has the rule \""
+                                    + line
+                                    + "\", which the primary lacks",
+                            "remove it from "
+                                    + file
+                                    + " or add it on the primary, and reload PostgreSQL"));
+        }
+        if (found.isEmpty() && !ours.equals(theirs)) {
+            found.add(
+                    Difference.warning(
+                            "pg_hba.conf on this host has the primary's rules in a different order, and the first matching rule applies",
+                            "use the primary's order in " + file + ", and reload PostgreSQL"));
+        }
+        return found;
+    }
+
+    private List<String> lines(List<AccessRule> rules) {
+        return rules.stream()
+                .filter(rule -> !isWrittenBySetup(rule))
+                .map(AccessRule::line)
+                .distinct()
+                .toList();
+    }
+
+    private boolean isWrittenBySetup(AccessRule rule) {
+        if (!rule.type().equals("host")
+                || !rule.method().equals("scram-sha-256")
+                || !rule.address().matches("[0-9.]+/32|[0-9a-f.]*:[0-9a-f:.]*/128")) {
+            return false;
+        }
+        InetAddress address = InetAddress.ofLiteral(rule.address().replaceFirst("/.*", ""));
+        // Debian gives a host's own name the address 127.0.1.1.
+        boolean isOfBackend = hosts.contains(address) || rule.address().equals("127.0.1.1/32");
+        return rule.users().equals(user)
+                || (isOfBackend && rule.databases().equals("all") && rule.users().equals("all"));
+    }
+}

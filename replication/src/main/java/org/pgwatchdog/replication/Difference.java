@@ -1,0 +1,38 @@
+package org.pgwatchdog.replication;
+
+/// One result of a [PrimaryComparison].
+///
+/// @param text what differs between this host and the primary
+/// @param remedy what the operator should do
+public record Difference(Severity severity, String text, String remedy) {
+    /// What a difference means for the standby on this host.
+    public enum Severity {
+        /// The base backup would fail, or the standby would not start or not accept connections.
+        ERROR,
+        /// The standby works, but clients can notice the difference, for example after a failover.
+        WARNING,
+        /// Something could not be compared.
+        NOT_COMPARED
+    }
+
+    /// The text becomes one line, because it can quote the primary's catalogs and error messages.
+    public Difference {
+        text = text.replaceAll("\\p{Cntrl}+ *", " ");
+    }
+
+    static Difference of(boolean isError, String text, String remedy) {
+        return new Difference(isError ? Severity.ERROR : Severity.WARNING, text, remedy);
+    }
+
+    static Difference error(String text, String remedy) {
+        return of(true, text, remedy);
+    }
+
+    static Difference warning(String text, String remedy) {
+        return of(false, text, remedy);
+    }
+
+    static Difference notCompared(String text, String remedy) {
+        return new Difference(Severity.NOT_COMPARED, text, remedy);
+    }
+}

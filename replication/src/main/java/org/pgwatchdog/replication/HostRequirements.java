@@ -1,0 +1,225 @@
+package org.pgwatchdog.replication;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.pgwatchdog.replication.ServerProfile.Source;
+
+/// What the primary's databases need from a host, and what a base backup does not bring: directories for the tablespaces,
+/// libraries, extensions and locales. Files are examined with the privileges of this process. One thread.
+final class HostRequirements {
+    /// An in-place tablespace has a relative location, and lies in the data directory.
+    private static final String TABLESPACES =
+            "SELECT spcname, pg_tablespace_location(oid) FROM pg_tablespace WHERE pg_tablespace_location(oid) LIKE '/%'";
+
+    private static final String DATABASES =
+            """
+            SELECT datname, datcollate, datctype, (datallowconn AND datconnlimit <> -2)::int FROM pg_database
+            ORDER BY datname <> 'postgres', datname\
+            """;
+
+    /// The extensions of one database, and the locales of the operating system that its objects use as collations.
+    private static final String OBJECTS =
+            """
+            SELECT 'extension', extname::text FROM pg_extension UNION
+            SELECT 'locale', collcollate::text FROM pg_collation c WHERE collprovider = 'c' AND EXISTS
+              (SELECT FROM pg_depend WHERE refclassid = 'pg_collation'::regclass AND refobjid = c.oid)\
+            """;
+
+    /// `pg_collation` lists only the locales that existed at the time of `initdb`, so the server tries each one in
+    /// the custom parameter `pgwatchdog.locales`.
+    private static final String MISSING_LOCALES =
+            """
+            DO $$ DECLARE name text; missing text[] := '{}'; BEGIN
+              FOREACH name IN ARRAY string_to_array(current_setting('pgwatchdog.locales'), E'\\n') LOOP
+                BEGIN PERFORM set_config('lc_time', name, true);
+                EXCEPTION WHEN invalid_parameter_value THEN missing := missing || name; END;
+              END LOOP;
+              PERFORM set_config('pgwatchdog.locales', missing::text, false);
+            END $$;
+            SELECT unnest(current_setting('pgwatchdog.locales')::text[]), 1\
+            """;
+
+    private static final List<String> PRELOADS =
+            List.of("shared_preload_libraries", "session_preload_libraries");
+
+    private static final List<String> LOCALE_SETTINGS =
+            List.of("lc_messages", "lc_monetary", "lc_numeric", "lc_time");
+
+    private final Map<String, String> tablespaces = new TreeMap<>();
+    private final List<String> databases = new ArrayList<>();
+
+    /// Each of these maps a name to the first database that needs it.
+    private final Map<String, String> databaseLocales = new TreeMap<>();
+
+    private final Map<String, String> collationLocales = new TreeMap<>();
+    private final Map<String, String> extensions = new TreeMap<>();
+
+    /// Reads the catalogs that all databases of the primary share.
+    HostRequirements(Source primary) throws IOException {
+        primary.rows(2, TABLESPACES).forEach(row -> tablespaces.put(row.get(0), row.get(1)));
+        for (List<String> row : primary.rows(4, DATABASES)) {
+            databaseLocales.putIfAbsent(row.get(1), row.get(0));
+            databaseLocales.putIfAbsent(row.get(2), row.get(0));
+            if (row.get(3).equals("1")) {
+                databases.add(row.get(0));
+            }
+        }
+    }
+
+    /// The databases of the primary that accept connections.
+    List<String> databases() {
+        return databases;
+    }
+
+    /// Adds what one of the [#databases] needs.
+    void addDatabase(String name, Source database) throws IOException {
+        for (List<String> row : database.rows(2, OBJECTS)) {
+            (row.get(0).equals("extension") ? extensions : collationLocales)
+                    .putIfAbsent(row.get(1), name);
+        }
+    }
+
+    /// The tablespaces whose directories cannot be used on this host.
+    List<Difference> missingDirectories() {
+        List<Difference> found = new ArrayList<>();
+        tablespaces.forEach((name, location) -> {
+            Path directory = Path.of(location);
+            String subject = "the directory " + location + " of the tablespace " + name;
+            if (!Files.isDirectory(directory)) {
+                found.add(
+                        Difference.error(
+                                subject
+                                        + " does not exist on this host, or PostgreSQL's user cannot reach it",
+                                "mount its volume if it has one, then run: install -d -o postgres -g postgres -m 700 "
+                                        + shellWord(location)));
+            } else if (!Files.isWritable(directory)) {
+                found.add(
+                        Difference.error(
+                                subject + " is not writable for PostgreSQL's user on this host",
+                                "make sure that its volume is writable, then run: chown postgres: %1$s && chmod 700 %1$s"
+                                        .formatted(shellWord(location))));
+            }
+        });
+        return found;
+    }
+
+    private static String shellWord(String text) {
+        return text.matches("[\\w/.,:=+@-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
+    /// The libraries, extensions and locales that this host lacks.
+    ///
+    /// @param local a superuser's sessions with the server of this host
+    List<Difference> missingSoftware(Source local, SettingComparison settings) throws IOException {
+        List<Difference> found = new ArrayList<>(missingLibraries(local, settings));
+        Set<String> available = names(local, "SELECT name, 1 FROM pg_available_extensions");
+        extensions.forEach((name, database) -> {
+            if (!available.contains(name)) {
+                found.add(
+                        Difference.warning(
+                                "the extension %s of the database %s is not installed on this host, so queries that use it would fail here"
+                                        .formatted(name, database),
+                                "install the package that provides it for PostgreSQL "
+                                        + settings.primary().version()));
+            }
+        });
+        found.addAll(missingLocales(local, settings));
+        return found;
+    }
+
+    private static Set<String> names(Source server, String query) throws IOException {
+        return server.rows(2, query).stream()
+                .map(List::getFirst)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static List<Difference> missingLibraries(Source local, SettingComparison settings)
+            throws IOException {
+        String libdir =
+                local.row(2, "SELECT setting, 1 FROM pg_config WHERE name = 'PKGLIBDIR'")
+                        .getFirst();
+        List<Difference> found = new ArrayList<>();
+        for (String parameter : PRELOADS) {
+            for (String library : libraries(settings.primary().value(parameter))) {
+                if (!isInstalled(library, libdir, settings)) {
+                    boolean isLoaded =
+                            libraries(settings.standbyValue(parameter)).contains(library);
+                    found.add(
+                            Difference.of(
+                                    isLoaded,
+                                    "the library %s in the primary's %s is not installed on this host%s"
+                                            .formatted(
+                                                    library,
+                                                    parameter,
+                                                    isLoaded
+                                                            ? ", so the standby would fail to load it"
+                                                            : ""),
+                                    "install the package that provides it for PostgreSQL "
+                                            + settings.primary().version()));
+                }
+            }
+        }
+        return found;
+    }
+
+    private static List<String> libraries(String setting) {
+        return Stream.of(setting.split(",", -1))
+                .map(name -> name.strip().replace("\"", ""))
+                .filter(name -> !name.isEmpty())
+                .toList();
+    }
+
+    /// Searches as PostgreSQL does; see "Dynamic Loading" in its manual.
+    private static boolean isInstalled(String library, String libdir, SettingComparison settings) {
+        Stream<String> candidates =
+                library.contains("/")
+                        ? Stream.of(library)
+                        : Stream.of(settings.standbyValue("dynamic_library_path").split(":", -1))
+                                .map(directory -> directory + "/" + library);
+        Path data = Path.of(settings.local().value("data_directory"));
+        return candidates
+                .map(name -> name.replace("$libdir", libdir))
+                .flatMap(name -> Stream.of(name, name + ".so"))
+                .anyMatch(name -> Files.isRegularFile(data.resolve(name)));
+    }
+
+    private List<Difference> missingLocales(Source local, SettingComparison settings)
+            throws IOException {
+        Map<String, String> uses = new TreeMap<>();
+        Set<String> essential = new TreeSet<>(databaseLocales.keySet());
+        databaseLocales.forEach((locale, name) -> uses.put(locale, "the database " + name));
+        for (String parameter : LOCALE_SETTINGS) {
+            String locale = settings.primary().value(parameter);
+            uses.putIfAbsent(locale, "the primary's " + parameter);
+            if (settings.isCopied(parameter)) {
+                essential.add(locale);
+            }
+        }
+        collationLocales.forEach(
+                (locale, name) -> uses.putIfAbsent(locale, "a collation in the database " + name));
+        uses.remove("");
+        String query =
+                "SET pgwatchdog.locales = "
+                        + Sql.literal(String.join("\n", uses.keySet()))
+                        + ";\n"
+                        + MISSING_LOCALES;
+        return names(local, query).stream()
+                .map(locale ->
+                        Difference.of(
+                                essential.contains(locale),
+                                "the locale %s of %s is not installed on this host"
+                                        .formatted(locale, uses.get(locale)),
+                                "install it (Debian: dpkg-reconfigure locales; RHEL: a glibc-langpack package),"
+                                        + " and restart PostgreSQL on this host"))
+                .toList();
+    }
+}

@@ -1,0 +1,207 @@
+package org.pgwatchdog.replication;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.ReplicationPlan.Member;
+import org.pgwatchdog.replication.ServerProfile.Source;
+import org.pgwatchdog.session.LoginTarget;
+import org.pgwatchdog.session.SessionException;
+
+/// How this host differs from the primary in ways that matter to a standby, for `setup` and `doctor`.
+///
+/// The primary is read over the network as `replication_user`, and the server of this host as the owner of its files. Nothing
+/// is changed on either server.
+///
+/// @param primary the backend with which this host was compared
+/// @param differences the errors first
+public record PrimaryComparison(Member primary, List<Difference> differences) {
+    /// The databases that a message names.
+    private static final int NAMES_MAX = 5;
+
+    /// The answer of a backend to the question whether it is the primary.
+    ///
+    /// @param obstacle why it cannot be used as the primary; empty if it can
+    private record Probe(Member member, String obstacle, boolean timedOut) {}
+
+    public PrimaryComparison {
+        differences =
+                differences.stream().sorted(Comparator.comparing(Difference::severity)).toList();
+    }
+
+    /// Finds the primary among the other backends, and compares this host with it. Blocks. The process must have the privileges
+    /// of PostgreSQL's user, because it tests what that user can access.
+    ///
+    /// @param planned the values that are about to be written to this host's postgresql.conf, by parameter
+    /// @param limit after this time, no further login is attempted
+    /// @throws IOException if no other backend answers as a primary, or if a query fails
+    public static PrimaryComparison of(
+            ReplicationPlan plan,
+            int backend,
+            LocalServer server,
+            Map<String, String> planned,
+            Duration limit)
+            throws IOException {
+        TimeLimit time = new TimeLimit(limit);
+        Member primary = findPrimary(plan, backend, new TimeLimit(limit.dividedBy(3)));
+        ServerProfile theirs;
+        HostRequirements requirements;
+        try (Sql sql = session(plan, primary, ReplicationPlan.DATABASE)) {
+            theirs = ServerProfile.read(source(sql));
+            requirements = new HostRequirements(source(sql));
+        }
+        List<Difference> found = new ArrayList<>(requirements.missingDirectories());
+        if (!server.runs()) {
+            found.add(
+                    Difference.notCompared(
+                            "only the tablespaces were compared, because PostgreSQL does not run on this host",
+                            "run pgwatchdog doctor when it runs"));
+            return new PrimaryComparison(primary, found);
+        }
+        Source local = query -> server.askAsOwner("SET search_path = pg_catalog;\n" + query);
+        ServerProfile ours = ServerProfile.read(local);
+        if (ours.version() != theirs.version()) {
+            found.add(otherVersion(theirs.version(), ours.version()));
+            return new PrimaryComparison(primary, found);
+        }
+        readDatabases(plan, primary, requirements, time).ifPresent(found::add);
+        SettingComparison settings = new SettingComparison(theirs, ours, planned);
+        found.addAll(requirements.missingSoftware(local, settings));
+        found.addAll(settings.differences());
+        found.addAll(new AccessRuleComparison(plan.user(), addresses(plan)).between(theirs, ours));
+        return new PrimaryComparison(primary, found);
+    }
+
+    /// Whether the base backup or the standby would fail.
+    public boolean hasErrors() {
+        return differences.stream().anyMatch(one -> one.severity() == Difference.Severity.ERROR);
+    }
+
+    private static Difference otherVersion(int primary, int local) {
+        return Difference.error(
+                "this host runs PostgreSQL %d and the primary runs PostgreSQL %d, but a standby needs the same major version"
+                        .formatted(local, primary),
+                "install PostgreSQL %d on this host, and run an empty server of that version in place of the current one"
+                        .formatted(primary));
+    }
+
+    /// A new server that waits for its base backup is not in recovery either, but it lacks the role. The first login of a
+    /// process can miss its time limit on a busy host, so it is repeated.
+    private static Member findPrimary(ReplicationPlan plan, int backend, TimeLimit time)
+            throws IOException {
+        List<Member> others =
+                plan.members().stream().filter(one -> one.backend() != backend).toList();
+        if (others.isEmpty()) {
+            throw new IOException("there is no other backend");
+        }
+        while (true) {
+            List<Probe> probes =
+                    Task.each("find-primary", others, others.size(), one -> probe(plan, one));
+            Optional<Probe> primary =
+                    probes.stream().filter(one -> one.obstacle().isEmpty()).findFirst();
+            if (primary.isPresent()) {
+                return primary.get().member();
+            }
+            if (time.spent() || probes.stream().noneMatch(Probe::timedOut)) {
+                throw new IOException(
+                        probes.stream()
+                                .map(one -> one.member().host() + ": " + one.obstacle())
+                                .collect(
+                                        Collectors.joining(
+                                                "; ",
+                                                "no other backend answers as a primary (",
+                                                ")")));
+            }
+        }
+    }
+
+    private static Probe probe(ReplicationPlan plan, Member member) {
+        try (Sql sql = session(plan, member, ReplicationPlan.DATABASE)) {
+            boolean isStandby = sql.ask("SELECT pg_is_in_recovery()::int").contains(List.of("1"));
+            return new Probe(member, isStandby ? "it is a standby" : "", false);
+        } catch (SessionException e) {
+            return new Probe(member, String.valueOf(e.getMessage()), e.isTimeout());
+        }
+    }
+
+    /// Extensions and collations belong to a database, so each database needs a login.
+    ///
+    /// @return a note if some databases were not read
+    private static Optional<Difference> readDatabases(
+            ReplicationPlan plan, Member primary, HostRequirements requirements, TimeLimit time) {
+        List<String> unread = new ArrayList<>();
+        String reason = "";
+        for (String database : requirements.databases()) {
+            try (Sql sql = session(plan, primary, database)) {
+                if (time.spent()) {
+                    throw new IOException("the time limit was reached");
+                }
+                requirements.addDatabase(database, source(sql));
+            } catch (IOException e) {
+                unread.add(database);
+                reason = reason.isEmpty() ? String.valueOf(e.getMessage()) : reason;
+            }
+        }
+        if (unread.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Difference.notCompared(
+                        "the extensions and collations of these databases were not compared: %s%s (%s)"
+                                .formatted(
+                                        unread.stream()
+                                                .limit(NAMES_MAX)
+                                                .collect(Collectors.joining(", ")),
+                                        unread.size() > NAMES_MAX
+                                                ? " and " + (unread.size() - NAMES_MAX) + " more"
+                                                : "",
+                                        reason),
+                        "list their extensions with \\dx in psql, and make sure that this host has them"));
+    }
+
+    private static Set<InetAddress> addresses(ReplicationPlan plan) {
+        Set<InetAddress> addresses = new HashSet<>();
+        for (Member member : plan.members()) {
+            try {
+                addresses.addAll(List.of(InetAddress.getAllByName(member.host())));
+            } catch (UnknownHostException _) {
+                // The rules for that host are then compared like any others.
+            }
+        }
+        return addresses;
+    }
+
+    private static Sql session(ReplicationPlan plan, Member member, String database) {
+        LoginTarget login =
+                new LoginTarget(
+                        member.host(),
+                        member.port(),
+                        database,
+                        plan.user(),
+                        plan.password(),
+                        "pgwatchdog_compare");
+        return new Sql(() -> List.of(login), true);
+    }
+
+    private static Source source(Sql sql) {
+        return query -> {
+            try {
+                return sql.ask(query);
+            } catch (SessionException e) {
+                throw new IOException(e.getMessage(), e);
+            }
+        };
+    }
+}
