@@ -3,7 +3,9 @@ package org.pgwatchdog.daemon.setup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,15 +13,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.Account;
+import org.pgwatchdog.daemon.failover.DerivedLogins;
 import org.pgwatchdog.daemon.failover.ReplicationWiring;
 import org.pgwatchdog.daemon.service.PostgresUnit;
 import org.pgwatchdog.daemon.wiring.UserFiles;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.Prerequisites;
+import org.pgwatchdog.replication.PrimaryComparison;
 import org.pgwatchdog.replication.ReplicationPlan;
 
 /// What the PostgreSQL of this host lacks for `manage_replication`, as one list, and the changes that `--edit-postgresql` makes.
 final class PostgresChanges {
+    private static final Duration COMPARISON_MAX = Duration.ofSeconds(20);
+    private static final Set<Prerequisites.Place> SETTINGS =
+            Set.of(Prerequisites.Place.SETTING, Prerequisites.Place.SETTING_AT_START);
+
     private final ReplicationRequest request;
     private final ReplicationPlan plan;
     private final RolePasswords passwords;
@@ -51,19 +59,37 @@ final class PostgresChanges {
                     "no PostgreSQL was checked: no backend with a backend_data_directory<N> is on this host");
         }
         for (Map.Entry<Integer, LocalServer> server : servers.entrySet()) {
-            lookAsOwner(server.getKey(), server.getValue());
+            lookAsOwner(server.getKey(), server.getValue(), withPassword(roles));
         }
     }
 
-    /// The server names its configuration files and its programs, so root has no part in the look or in the changes.
-    private void lookAsOwner(int backend, LocalServer server) throws SetupRefusal, IOException {
+    /// The plan with the password of `replication_user`, whose file may not have been written yet.
+    private ReplicationPlan withPassword(RoleLines roles) throws IOException {
+        String known = roles.password(plan);
+        return Optional.of(known)
+                .filter(text -> !text.isEmpty())
+                .or(() -> roles.logins().map(DerivedLogins::password))
+                .map(password ->
+                        new ReplicationPlan(
+                                plan.members(),
+                                plan.user(),
+                                DerivedLogins.clear(password),
+                                plan.options(),
+                                plan.slotLimit(),
+                                plan.autoCopy()))
+                .orElse(plan);
+    }
+
+    /// The server names its configuration files and its programs, so it is examined and changed as its owner, never as root.
+    private void lookAsOwner(int backend, LocalServer server, ReplicationPlan login)
+            throws SetupRefusal, IOException {
         Optional<Account> owner = Delegates.ofThisHost().forServer(server.data().path());
         int firstFile = files.size();
         int firstAction = actions.size();
         Delegates.as(
                 owner,
                 () -> {
-                    look(backend, server);
+                    look(backend, server, login);
                     return server;
                 });
         files.subList(firstFile, files.size()).replaceAll(change -> change.by(owner));
@@ -97,7 +123,7 @@ final class PostgresChanges {
         return lacking;
     }
 
-    private void look(int backend, LocalServer server) throws SetupRefusal {
+    private void look(int backend, LocalServer server, ReplicationPlan login) throws SetupRefusal {
         String name = "PostgreSQL in " + server.data().path() + " (backend " + backend + ")";
         try {
             if (server.data().isEmpty()) {
@@ -106,20 +132,51 @@ final class PostgresChanges {
                         name
                                 + " is empty"
                                 + (ordered
-                                        ? ", and gets a copy of the primary"
-                                        : "; when pgwatchdog runs: pgwatchdog database copy "
+                                        ? ", and will receive a base backup of the primary"
+                                        : "; when pgwatchdog is running, run: pgwatchdog database copy "
                                                 + backend));
+                compare(login, backend, server, List.of(), isToBeCopied(backend));
                 if (ordered) {
                     orderCopy(server);
                 }
                 return;
             }
-            plan(name, backend, server, new Prerequisites(plan, backend, server));
+            plan(name, backend, server, login);
         } catch (IOException e) {
             if (request.editsPostgres()) {
                 throw new SetupRefusal(name + " cannot be asked what it lacks: " + e.getMessage());
             }
             report.add(name + " is not checked: " + e.getMessage());
+        }
+    }
+
+    /// Lists how this host differs from the primary. Nothing is said if no other backend is a primary, unless a base backup
+    /// depends on the comparison.
+    ///
+    /// @param lacks what the server lacks; its settings are compared as they will be afterwards
+    private void compare(
+            ReplicationPlan login,
+            int backend,
+            LocalServer server,
+            List<Prerequisites.Lack> lacks,
+            boolean copied)
+            throws SetupRefusal {
+        Map<String, String> planned = new HashMap<>();
+        for (Prerequisites.Lack lack : lacks) {
+            if (SETTINGS.contains(lack.place())) {
+                String[] line = lack.line().split(" = ", 2);
+                planned.put(line[0], line[1].replace("'", ""));
+            }
+        }
+        try {
+            report.addAll(
+                    ComparisonReport.of(
+                            PrimaryComparison.of(login, backend, server, planned, COMPARISON_MAX),
+                            copied && request.editsPostgres()));
+        } catch (IOException e) {
+            if (copied) {
+                report.addAll(ComparisonReport.notCompared(String.valueOf(e.getMessage())));
+            }
         }
     }
 
@@ -145,17 +202,18 @@ final class PostgresChanges {
         return named.getFirst() != backend;
     }
 
-    private void plan(String name, int backend, LocalServer server, Prerequisites needs)
+    private void plan(String name, int backend, LocalServer server, ReplicationPlan login)
             throws IOException, SetupRefusal {
+        Prerequisites needs = new Prerequisites(plan, backend, server);
         boolean isStandby = needs.isStandby();
         // With the role it belongs to the cluster already, and may be its primary by now.
         boolean copied = isToBeCopied(backend) && !isStandby && !needs.hasRole();
         if (copied && !needs.isUnused()) {
             throw new SetupRefusal(
                     name
-                            + " has databases or tables, so it is not replaced by a copy of "
+                            + " contains databases or tables, so it will not be replaced by a base backup of "
                             + request.primary().orElseThrow()
-                            + ": name this host with --primary, or stop it and empty its directory");
+                            + ". Name this host with --primary, or stop the server and empty its data directory");
         }
         List<Prerequisites.Lack> lacks = lacks(needs, copied);
         report.add(name + (lacks.isEmpty() ? " lacks nothing" : " lacks:"));
@@ -168,9 +226,20 @@ final class PostgresChanges {
                                 + lack.reason()));
         if (copied) {
             report.add(
-                    "  it is unused, and a copy of "
+                    "  The server holds no data, and will be replaced by a base backup of "
                             + request.primary().orElseThrow()
-                            + " takes its place; its files are kept beside it");
+                            + ". Its old files will be kept.");
+        }
+        boolean isPrimary = !isStandby && !copied && !awaitsCopy(needs);
+        if (!isPrimary) {
+            compare(login, backend, server, lacks, copied);
+        } else if (!lacks.isEmpty()) {
+            report.addAll(new PrimaryRestart(lacks).report());
+            if (request.primary().isPresent() && !needs.hasRole() && !needs.isUnused()) {
+                report.add(
+                        "warning: start pgwatchdog on the other hosts before you start it here. Without a majority of"
+                                + " the nodes, pgwatchdog suspends the primary after one minute; see existing-server.md");
+            }
         }
         if (!request.editsPostgres()) {
             lacking |=
@@ -182,10 +251,7 @@ final class PostgresChanges {
                                                             || !isStandby));
             return;
         }
-        append(
-                needs.configuration(),
-                lacks,
-                Set.of(Prerequisites.Place.SETTING, Prerequisites.Place.SETTING_AT_START));
+        append(needs.configuration(), lacks, SETTINGS);
         append(needs.accessRules(), lacks, Set.of(Prerequisites.Place.ACCESS));
         boolean grants = !isStandby && has(lacks, Prerequisites.Place.ROLE);
         actions.add(() -> {
@@ -199,10 +265,26 @@ final class PostgresChanges {
             orderCopy(server);
         }
         if (copied || has(lacks, Prerequisites.Place.SETTING_AT_START)) {
-            PostgresUnit.of(Path.of("/"), server.data().path())
-                    .ifPresentOrElse(
-                            unit -> restarts.add(unit.replace(".service", "")),
-                            () -> report.add("  restart it before pgwatchdog starts"));
+            planRestart(server, isPrimary);
+        }
+    }
+
+    /// Whether it is a new, empty server that `--primary` does not name, as on a standby's host after a major upgrade.
+    private boolean awaitsCopy(Prerequisites needs) throws IOException {
+        return request.primary().isEmpty() && !needs.hasRole() && needs.isUnused();
+    }
+
+    private void planRestart(LocalServer server, boolean isPrimary) {
+        Optional<String> unit =
+                PostgresUnit.of(Path.of("/"), server.data().path())
+                        .map(name -> name.replace(".service", ""));
+        unit.ifPresentOrElse(
+                restarts::add,
+                () ->
+                        report.add(
+                                "  no systemd unit was found for this server: restart it yourself before you start pgwatchdog"));
+        if (isPrimary) {
+            unit.ifPresent(name -> actions.add(() -> PrimaryRestart.reminder(name)));
         }
     }
 
@@ -214,6 +296,9 @@ final class PostgresChanges {
         lacks.removeIf(lack -> copied && lack.place() == Prerequisites.Place.ROLE);
         if (request.editsPostgres() && !request.updatesRoles()) {
             lacks.addAll(needs.recommendations());
+            if (!copied && !needs.isStandby()) {
+                lacks.addAll(needs.ofComparison());
+            }
         }
         return lacks;
     }
@@ -221,9 +306,9 @@ final class PostgresChanges {
     private void orderCopy(LocalServer server) {
         actions.add(() -> {
             server.orderCopy();
-            return "ordered: a copy of the primary for "
+            return "scheduled: a base backup of the primary into "
                     + server.data().path()
-                    + ", as soon as pgwatchdog runs on both hosts";
+                    + ", which starts when pgwatchdog is running on both hosts";
         });
     }
 

@@ -129,6 +129,11 @@ public final class HostChecks {
                 Check.when(
                         settings.replication().managed(),
                         "manage_replication is off",
+                        "standby-host",
+                        time -> new StandbyHostCheck(settings).look(time.remaining().dividedBy(3))),
+                Check.when(
+                        settings.replication().managed(),
+                        "manage_replication is off",
                         "roles",
                         _ -> new RolesCheck(settings).look()),
                 Check.when(

@@ -1,0 +1,58 @@
+package org.pgwatchdog.daemon.doctor.host;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.doctor.check.CheckFinding;
+import org.pgwatchdog.daemon.failover.ReplicationWiring;
+import org.pgwatchdog.daemon.wiring.UserFiles;
+import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.Difference;
+import org.pgwatchdog.replication.PrimaryComparison;
+import org.pgwatchdog.replication.ReplicationPlan;
+
+/// `standby-host`: this host has the primary's tablespace directories, software and configuration.
+record StandbyHostCheck(WatchdogSettings settings) {
+    /// @param limit after this time, no further login is attempted
+    List<CheckFinding> look(Duration limit) {
+        ReplicationPlan plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
+        Map<Integer, LocalServer> servers = ReplicationWiring.serversOf(settings);
+        if (servers.isEmpty()) {
+            return CheckFinding.skipped("no backend is on this host").alone();
+        }
+        List<CheckFinding> findings = new ArrayList<>();
+        servers.forEach((backend, server) -> {
+            try {
+                findings.addAll(
+                        findings(
+                                backend,
+                                PrimaryComparison.of(plan, backend, server, Map.of(), limit)));
+            } catch (IOException e) {
+                // That is normal on the primary's host. Other checks report failed logins.
+                findings.add(
+                        CheckFinding.skipped(
+                                "backend " + backend + " was not compared: " + e.getMessage()));
+            }
+        });
+        return findings;
+    }
+
+    static List<CheckFinding> findings(int backend, PrimaryComparison comparison) {
+        return CheckFinding.okIfNone(
+                comparison.differences().stream().map(one -> finding(backend, one)).toList(),
+                "backend %d does not differ from the primary on %s"
+                        .formatted(backend, comparison.primary().host()));
+    }
+
+    private static CheckFinding finding(int backend, Difference difference) {
+        String text = "backend " + backend + ": " + difference.text();
+        return switch (difference.severity()) {
+            case ERROR -> CheckFinding.fail(text, difference.remedy());
+            case WARNING -> CheckFinding.warn(text, difference.remedy());
+            case NOT_COMPARED -> CheckFinding.skipped(text + "; " + difference.remedy());
+        };
+    }
+}
