@@ -1,0 +1,137 @@
+package org.pgwatchdog.itest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.pgwatchdog.itest.InstalledCluster.STEP;
+
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.systemd.ManualPage;
+
+/// The procedure of docs/existing-server.md. It begins without a cluster, so it is no [ProcedureScenario].
+@Tag("night")
+@RequiresSystemd
+@ResourceLock(PackageIT.BUILD_LOCK)
+class ExistingServerIT {
+    private static final String PAGE = "existing-server.md";
+    private static final String SET_UP_STANDBY = "Then make the changes on `pg2` and `pg3`:";
+    private static final String STARTED = "SELECT pg_postmaster_start_time()";
+    private static final List<Integer> NEW_HOSTS = List.of(1, 2);
+
+    private static final String EXISTING_SERVER =
+            """
+            install -d -o postgres -g postgres -m 700 /srv/fast
+            pg_conftool 15 main set listen_addresses '*'
+            pg_conftool 15 main set max_connections 200
+            pg_conftool 15 main set shared_preload_libraries pg_stat_statements
+            echo 'host shop clerk all scram-sha-256' >>/etc/postgresql/15/main/pg_hba.conf
+            systemctl restart postgresql@15-main
+            cd /; runuser -u postgres -- psql -v ON_ERROR_STOP=1 <<'END'
+            ALTER SYSTEM SET work_mem = '8MB';
+            CREATE USER clerk PASSWORD 'secret';
+            CREATE TABLESPACE fast LOCATION '/srv/fast';
+            CREATE DATABASE shop OWNER clerk TABLESPACE fast;
+            \\connect shop
+            CREATE EXTENSION pg_stat_statements;
+            SET ROLE clerk;
+            CREATE TABLE orders (n int PRIMARY KEY);
+            END
+            """;
+
+    /// A client of the existing server, which knows nothing of the cluster.
+    private static final String DIRECT_CLIENT =
+            """
+            n=0
+            while sleep 0.5; do
+                n=$((n + 1))
+                if /usr/lib/postgresql/15/bin/psql -Xq 'host=pg1 dbname=shop user=clerk password=secret' -c "INSERT INTO orders VALUES ($n)"
+                then echo $n >>/srv/acknowledged
+                else echo $n >>/srv/failed
+                fi
+            done
+            """;
+
+    @Test
+    void differencesAreListedAndCorrectedAndTheClusterForms() throws IOException {
+        try (InstalledCluster cluster = new InstalledCluster(3)) {
+            cluster.backends().forEach(cluster::createDatabase);
+            cluster.sh(0, EXISTING_SERVER);
+            cluster.backends()
+                    .forEach(
+                            id -> cluster.type(id, PAGE, "install pgwatchdog on all three hosts:"));
+            cluster.machine(2).write("/srv/client", DIRECT_CLIENT);
+            cluster.sh(2, "touch /srv/acknowledged; systemd-run --unit=client sh /srv/client");
+            awaitDirectWrite(cluster);
+
+            setUpPrimary(cluster);
+            String started = cluster.sql(0, STARTED);
+            awaitDirectWrite(cluster);
+            cluster.sh(2, ": >/srv/failed");
+            assertThatDifferencesStopSetup(cluster);
+            for (int id : NEW_HOSTS) {
+                cluster.type(id, PAGE, "correct the differences on `pg2` and `pg3` as follows:");
+                assertThat(cluster.type(id, PAGE, SET_UP_STANDBY))
+                        .contains("this host does not differ from the primary on pg1");
+            }
+            NEW_HOSTS.forEach(id -> cluster.type(id, PAGE, "First start the services"));
+            cluster.type(0, PAGE, "without restarting PostgreSQL:");
+            cluster.awaitCluster(0);
+
+            awaitDirectWrite(cluster);
+            assertThat(cluster.sh(2, "cat /srv/failed; systemctl stop client")).isEmpty();
+            assertThat(cluster.sql(0, STARTED)).isEqualTo(started);
+            assertThatANewHostCanTakeOver(cluster);
+        }
+    }
+
+    private static void setUpPrimary(InstalledCluster cluster) {
+        String started = cluster.sql(0, STARTED);
+        assertThat(cluster.type(0, PAGE, "preview the changes:"))
+                .contains(new ManualPage(PAGE).linesAfter("must be restarted, and why:"))
+                .contains("start pgwatchdog on the other hosts before");
+        assertThat(cluster.type(0, PAGE, "Then make the changes on `pg1`:"))
+                .contains("restarting postgresql@15-main interrupts the clients");
+        assertThat(cluster.sql(0, STARTED)).isEqualTo(started);
+        cluster.type(0, PAGE, "restart the server on `pg1`:");
+    }
+
+    private static void assertThatDifferencesStopSetup(InstalledCluster cluster) {
+        ManualPage page = new ManualPage(PAGE);
+        String files =
+                "find /etc/postgresql /etc/pgpool2 /etc/pgwatchdog /var/lib/pgwatchdog -type f -exec md5sum {} + || :";
+        String before = cluster.sh(1, files);
+        for (String words : List.of("list the differences.", SET_UP_STANDBY)) {
+            assertThat(cluster.type(1, page.blockAfter(words).strip() + " || echo exit code $?"))
+                    .contains(page.linesAfter("is left out:"))
+                    .contains("exit code 2")
+                    .doesNotContain("work_mem");
+        }
+        assertThat(cluster.sh(1, files)).isEqualTo(before);
+    }
+
+    private static void assertThatANewHostCanTakeOver(InstalledCluster cluster) {
+        try (WritingClient client = new WritingClient(cluster)) {
+            cluster.awaitCleanDoctor();
+            assertThat(cluster.type(1, PAGE, "check each host:"))
+                    .containsPattern("\nstandby-host +ok");
+            cluster.type(0, "pgwatchdog database switchover --to 1");
+            client.assertClusterIsSound();
+        }
+        String orders =
+                cluster.sh(
+                        1, "cd /; runuser -u postgres -- psql -XAtc 'SELECT n FROM orders' shop");
+        assertThat(orders.lines()).containsAll(acknowledged(cluster));
+    }
+
+    private static void awaitDirectWrite(InstalledCluster cluster) {
+        int before = acknowledged(cluster).size();
+        Await.untilTrue("a write on pg1", STEP, () -> acknowledged(cluster).size() > before + 1);
+    }
+
+    private static List<String> acknowledged(InstalledCluster cluster) {
+        return cluster.sh(2, "cat /srv/acknowledged").lines().toList();
+    }
+}
