@@ -41,7 +41,7 @@ public final class Prerequisites {
                     "pg_read_binary_file(text)",
                     "pg_read_binary_file(text, bigint, bigint, boolean)");
 
-    /// With less of its log, a server that has crashed may not reach back to the last checkpoint that both had.
+    /// With less WAL, a server that has crashed may not reach back to the last checkpoint that both had.
     private static final int KEEP_MB_MIN = 256;
 
     private static final int SEGMENT_MB = 16;
@@ -71,9 +71,9 @@ public final class Prerequisites {
         ELSEWHERE
     }
 
-    /// One thing that is lacking.
+    /// A requirement that the server does not meet.
     ///
-    /// @param line what would mend it
+    /// @param line the configuration line or SQL statement that meets it
     /// @param reason what needs it
     public record Lack(Place place, String line, String reason) {}
 
@@ -122,7 +122,7 @@ public final class Prerequisites {
                 .toList();
     }
 
-    /// Whether nobody has made a database or a table in it.
+    /// Whether the server has no user databases, and no tables in the database `postgres`.
     public boolean isUnused() throws IOException {
         return isTrue(
                 "NOT EXISTS (SELECT FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1'))"
@@ -433,7 +433,7 @@ public final class Prerequisites {
         List<List<String>> _ = ask(sql + "COMMIT;\n");
     }
 
-    /// Has the server read its files again.
+    /// Reloads the server's configuration files.
     public void reload() throws IOException {
         boolean _ = isTrue("pg_reload_conf()");
     }

@@ -42,7 +42,7 @@ public final class DaemonChecks {
                             new DoctorReport(findings(options, request, status)).json()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            return ControlAnswer.failed("the daemon is ending");
+            return ControlAnswer.failed("the daemon is shutting down");
         }
     }
 
@@ -59,7 +59,8 @@ public final class DaemonChecks {
                     problems.stream()
                             .map(one ->
                                     CheckFinding.fail(
-                                                    "the daemon's user reads: " + one,
+                                                    "the configuration is invalid when read as the daemon's user: "
+                                                            + one,
                                                     "correct the line, or let that user read the file")
                                             .of("configuration"))
                             .toList();

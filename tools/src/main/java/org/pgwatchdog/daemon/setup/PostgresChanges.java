@@ -259,7 +259,7 @@ final class PostgresChanges {
             if (grants) {
                 passwords.grant(needs, lacks);
             }
-            return grants ? "done: the SQL above" : "";
+            return grants ? "done: the SQL statements above were executed" : "";
         });
         if (copied) {
             orderCopy(server);

@@ -46,14 +46,14 @@ record PrimaryFencing(Configuration conf, Host host, SetupRequest request, List<
         if (obstacle.isPresent()) {
             notes.add(
                     KEY
-                            + " stays off, so a primary that is cut off can go on writing: "
+                            + " stays off, so a primary can continue to accept writes during a network partition: "
                             + obstacle.get());
             return;
         }
         own.add(
                 KEY,
                 "on",
-                "the PostgreSQL of this host writes only while the cluster's majority lets it");
+                "a primary on this host accepts writes only while the host belongs to the majority");
     }
 
     private boolean hasPrimary() {
@@ -92,7 +92,7 @@ record PrimaryFencing(Configuration conf, Host host, SetupRequest request, List<
             return Optional.of(
                     "with "
                             + nodes
-                            + " nodes, a host that is left alone would lose its database; add a third"
+                            + " nodes, the failure of one host would suspend the primary on the other; add a third"
                             + " node or --witness, or write "
                             + KEY
                             + " = on if you prefer that");

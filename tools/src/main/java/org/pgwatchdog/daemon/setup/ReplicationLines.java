@@ -55,7 +55,7 @@ final class ReplicationLines {
             own.require(
                     "manage_replication",
                     "on",
-                    "pgwatchdog promotes a standby, has the others follow, and brings the old primary back");
+                    "pgwatchdog promotes a standby, repoints the others, and rewinds the former primary");
             if (!conf.managesReplication()) {
                 failoverLimits(own);
             }
@@ -95,7 +95,7 @@ final class ReplicationLines {
         if (found.size() != 1) {
             throw new SetupRefusal(
                     (found.isEmpty()
-                                    ? "no PostgreSQL runs on this host: start it"
+                                    ? "PostgreSQL is not running on this host: start it"
                                     : "several PostgreSQL servers run on this host: stop all but one")
                             + ", or write the backends into "
                             + conf.poolFile());
@@ -117,11 +117,14 @@ final class ReplicationLines {
         clients.choose(found.getFirst());
         synchronous(own, nodes);
         if (conf.text("bridge_mode").isEmpty()) {
-            own.add("bridge_mode", mode(), "pgwatchdog notices a failure sooner than pgpool does");
+            own.add(
+                    "bridge_mode",
+                    mode(),
+                    "pgwatchdog detects a failure sooner than Pgpool-II does");
             own.add(
                     "health_check_timeout",
                     "3",
-                    "a PostgreSQL that hangs is replaced; one that restarts is not");
+                    "long enough for a restart of PostgreSQL, but a server that hangs is replaced");
             own.add("health_check_max_retries", "2", "");
         }
     }
@@ -175,7 +178,7 @@ final class ReplicationLines {
                 own.require(
                         key,
                         found.get().toString(),
-                        "where the PostgreSQL at port " + port + " has its files");
+                        "the data directory of the server at port " + port);
             }
         }
     }

@@ -41,7 +41,10 @@ public record SetupPlan(
     public List<String> write() throws IOException {
         List<String> written = new ArrayList<>();
         for (FileChange change : files) {
-            String copy = change.write().map(file -> "; the file as it was is " + file).orElse("");
+            String copy =
+                    change.write()
+                            .map(file -> "; the previous version is saved as " + file)
+                            .orElse("");
             written.add("written: " + change.file() + copy);
         }
         for (Action action : actions) {

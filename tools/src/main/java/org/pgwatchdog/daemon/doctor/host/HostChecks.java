@@ -37,7 +37,7 @@ public final class HostChecks {
                         Check.of("commands", _ -> new CommandsCheck(subject).look()),
                         Check.when(
                                 address.isNeeded(),
-                                "no address is put on an interface of this host",
+                                "the virtual IP is not assigned to an interface of this host",
                                 "vip-interface",
                                 _ -> address.device()),
                         Check.of("devices", _ -> new DevicesCheck(subject).look()),
@@ -90,7 +90,7 @@ public final class HostChecks {
                         .map(problem ->
                                 fail(
                                         problem,
-                                        "mostly wd_authkey: it must be the same on all nodes"));
+                                        "check wd_authkey first, which must be the same on all nodes"));
         return Stream.concat(refusals, network.peers().stream()).toList();
     }
 
@@ -106,14 +106,14 @@ public final class HostChecks {
                         _ -> network.backends()),
                 Check.when(
                         bridge.mode() != BridgeSettings.Mode.OFF && hasBackends,
-                        "there is no bridge to backends",
+                        "bridge_mode is off, or no backend is configured",
                         "backend-logins",
                         _ -> new LoginsCheck(settings).look()),
                 Check.when(
                         bridge.mode() != BridgeSettings.Mode.OFF
                                 && bridge.clusteringMode()
                                         == BridgeSettings.ClusteringMode.STREAMING_REPLICATION,
-                        "there is no bridge to backends with streaming replication",
+                        "bridge_mode is off, or the backends do not use streaming replication",
                         "backend-status",
                         _ -> new BackendStatusCheck(settings, daemon).look()),
                 Check.when(

@@ -52,7 +52,7 @@ record ManagedReplicationCheck(WatchdogSettings settings, DaemonView daemon) {
                 findings,
                 servers.isEmpty()
                         ? "no backend is on this host"
-                        : "the PostgreSQL of this host can follow the others, and be rewound");
+                        : "the local server can replicate from each other backend, and can be rewound");
     }
 
     /// What the running daemon knows of all backends.
@@ -80,7 +80,7 @@ record ManagedReplicationCheck(WatchdogSettings settings, DaemonView daemon) {
                         fail(
                                 name + " lacks " + lack.line() + " (" + lack.reason() + ")",
                                 lack.place() == Prerequisites.Place.ELSEWHERE
-                                        ? "correct that by hand"
+                                        ? "make this change manually"
                                         : "pgwatchdog setup --edit-postgresql"
                                                 + (lack.place() == Prerequisites.Place.ROLE
                                                         ? ", on the primary's host"
@@ -103,18 +103,20 @@ record ManagedReplicationCheck(WatchdogSettings settings, DaemonView daemon) {
             if (bare.isPresent() && !needs.isSuperuser()) {
                 findings.add(
                         fail(
-                                "no pgwatchdog runs beside backend "
+                                "pgwatchdog does not run on the host of backend "
                                         + bare.getAsInt()
                                         + ", and "
                                         + plan.user()
-                                        + " may not promote it or make it follow by SQL",
+                                        + " lacks the privileges to promote or reconfigure that server over SQL",
                                 "on the primary: ALTER ROLE " + plan.user() + " SUPERUSER"));
             }
         } catch (IOException e) {
             findings.add(
                     fail(
-                            name + " cannot be asked over its socket: " + e.getMessage(),
-                            "start it, and let the owner of its files in: 'local all postgres peer' in pg_hba.conf"));
+                            name
+                                    + " cannot be queried over its Unix-domain socket: "
+                                    + e.getMessage(),
+                            "start the server, and allow the owner of its data directory to connect: 'local all postgres peer' in pg_hba.conf"));
         }
         return findings;
     }
@@ -134,9 +136,17 @@ record ManagedReplicationCheck(WatchdogSettings settings, DaemonView daemon) {
     private static Optional<CheckFinding> login(
             ReplicationPlan plan, Prerequisites needs, String name, int other) {
         String remedy =
-                "if that one runs, correct its pg_hba.conf or the password of " + plan.user();
+                "if that backend is running, correct its pg_hba.conf or the password of "
+                        + plan.user();
         return needs.loginFailure(other)
-                .map(why -> warn(name + " could not follow backend " + other + ": " + why, remedy));
+                .map(why ->
+                        warn(
+                                name
+                                        + " cannot log in for replication to backend "
+                                        + other
+                                        + ": "
+                                        + why,
+                                remedy));
     }
 
     /// A backend on whose host there is no node, or only a native one.
