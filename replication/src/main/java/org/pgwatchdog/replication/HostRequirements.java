@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -89,11 +90,16 @@ final class HostRequirements {
     }
 
     /// The tablespaces whose directories cannot be used on this host.
-    List<Difference> missingDirectories() {
+    ///
+    /// @param data the data directory of this host
+    /// @param version the primary's major version
+    List<Difference> unusableDirectories(Path data, int version) throws IOException {
         List<Difference> found = new ArrayList<>();
-        tablespaces.forEach((name, location) -> {
+        for (Map.Entry<String, String> tablespace : tablespaces.entrySet()) {
+            String location = tablespace.getValue();
             Path directory = Path.of(location);
-            String subject = "the directory " + location + " of the tablespace " + name;
+            String subject =
+                    "the directory " + location + " of the tablespace " + tablespace.getKey();
             if (!Files.isDirectory(directory)) {
                 found.add(
                         Difference.error(
@@ -101,14 +107,43 @@ final class HostRequirements {
                                         + " does not exist on this host, or PostgreSQL's user cannot reach it",
                                 "mount its volume if it has one, then run: install -d -o postgres -g postgres -m 700 "
                                         + shellWord(location)));
-            } else if (!Files.isWritable(directory)) {
+            } else if (!Files.isWritable(directory) || !Files.isReadable(directory)) {
                 found.add(
                         Difference.error(
                                 subject + " is not writable for PostgreSQL's user on this host",
                                 "make sure that its volume is writable, then run: chown postgres: %1$s && chmod 700 %1$s"
                                         .formatted(shellWord(location))));
+            } else if (!entries(directory, "PG_" + version + "_*").isEmpty()
+                    && !isLinked(directory, data)) {
+                found.add(
+                        Difference.error(
+                                subject
+                                        + " contains files that do not belong to the server in "
+                                        + data,
+                                "if no other server uses its subdirectory PG_"
+                                        + version
+                                        + "_*, move that away"));
             }
-        });
+        }
+        return found;
+    }
+
+    private static boolean isLinked(Path directory, Path data) throws IOException {
+        for (Path link : entries(data.resolve("pg_tblspc"), "*")) {
+            if (Files.exists(link) && Files.isSameFile(link, directory)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static List<Path> entries(Path directory, String glob) throws IOException {
+        List<Path> found = new ArrayList<>();
+        if (Files.isDirectory(directory)) {
+            try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, glob)) {
+                entries.forEach(found::add);
+            }
+        }
         return found;
     }
 

@@ -62,7 +62,9 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
             theirs = ServerProfile.read(source(sql));
             requirements = new HostRequirements(source(sql));
         }
-        List<Difference> found = new ArrayList<>(requirements.missingDirectories());
+        List<Difference> found =
+                new ArrayList<>(
+                        requirements.unusableDirectories(server.data().path(), theirs.version()));
         if (!server.runs()) {
             found.add(
                     Difference.notCompared(

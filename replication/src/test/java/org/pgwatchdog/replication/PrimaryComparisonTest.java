@@ -43,6 +43,10 @@ class PrimaryComparisonTest {
         try (Trio trio = new Trio()) {
             allowComparison(trio);
             customizePrimary(trio);
+            // The servers share one file system.
+            assertThat(differences(trio).getFirst())
+                    .contains("tablespace fast contains files that do not belong");
+            trio.sh("mv space elsewhere");
 
             assertThat(differences(trio))
                     .satisfiesExactly(
@@ -127,8 +131,6 @@ class PrimaryComparisonTest {
                         .formatted(home.resolve("space")));
         trio.stop(0, "fast");
         trio.start(0);
-        // The servers share one file system.
-        trio.sh("mv space elsewhere");
     }
 
     private static void allowComparison(Trio trio) throws IOException {
