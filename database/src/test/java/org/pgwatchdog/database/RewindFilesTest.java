@@ -2,7 +2,6 @@ package org.pgwatchdog.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -10,6 +9,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 class RewindFilesTest {
@@ -27,9 +27,12 @@ class RewindFilesTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(
+            named = "user.name",
+            matches = "root",
+            disabledReason = "only root can give a directory to another user")
     void chownIsAdvisedOnlyIfAccessToAnotherUsersFileIsDenied(@TempDir Path data)
             throws IOException {
-        assumeTrue(System.getProperty("user.name").equals("root"));
         Path file = Files.createDirectory(data.resolve("old conf"));
         IOException denied = new AccessDeniedException(file.toString());
         assertThat(new FileAccess(data).refusal(file, "is stuck", denied).remedy())
