@@ -2,137 +2,142 @@ package org.pgwatchdog.database;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
-/// A new copy of the primary (`pg_basebackup`) for a data directory. Files that are there are never deleted: the copy is
-/// made beside them, and when it is whole, they are renamed. Blocks.
+/// Replaces the database in a data directory by a base backup of the primary. The old files are never deleted: the backup
+/// is written to other directories on the same volumes, and when it is complete, the two are swapped. Blocks.
 final class BaseCopy {
-    /// A source that vanishes ends it sooner.
-    private static final Duration LIMIT = Duration.ofDays(7);
-
-    private static final String SUFFIX = ".pgwatchdog-copy";
-
-    /// With a slot, the WAL streamer of `pg_basebackup` reports a flush position and so confirms commits as a synchronous
-    /// standby. The slot of the standby retains the WAL instead, and `pg_basebackup` fails if a segment is missing.
-    private static final List<String> OPTIONS =
-            List.of("--checkpoint=fast", "--wal-method=stream", "--no-slot", "--no-password");
+    private static final String STAGED = "pgwatchdog-copy";
 
     /// The server logs of the source, under their usual names.
     private static final List<String> LOGS = List.of("log", "pg_log", "current_logfiles");
 
     private final DataDirectory data;
-    private final Path real;
-    private final Path fresh;
-    private final boolean isEmpty;
-    private final HostFileShelter shelter;
-    private Upstream upstream = Upstream.NONE;
+    private final Upstream upstream;
+    private final int version;
+    private final PostgresPrograms programs;
+    private final BackupDestination destination;
+    private final StorageLayout staged;
 
-    /// @throws IOException saying why no copy can take the place of this directory
-    BaseCopy(DataDirectory data) throws IOException {
+    /// Asks the primary for its tablespaces. No swap may be pending.
+    ///
+    /// @param version the major version of the primary
+    BaseCopy(DataDirectory data, Upstream upstream, int version) throws IOException {
         this.data = data;
-        if (!Files.exists(data.path())) {
-            Path finished = data.path().resolveSibling(Disk.name(data.path()) + SUFFIX);
-            if (new DataDirectory(finished).isMarkedStandby()) {
-                // The host crashed between the two renames of an earlier copy.
-                Files.move(finished, data.path(), StandardCopyOption.ATOMIC_MOVE);
-            } else {
-                Disk.directory(data.path());
+        this.upstream = upstream;
+        this.version = version;
+        this.programs = PostgresPrograms.of(data, version);
+        StorageLayout old = StorageLayout.of(data.path());
+        this.destination = new BackupDestination(old, tablespaces(old));
+        this.staged = destination.layout().alongside(STAGED);
+    }
+
+    /// A host without tablespaces needs only the replication login. `pg_basebackup` then writes any tablespace directly to
+    /// its location, which must be empty.
+    private List<Tablespace> tablespaces(StorageLayout old) throws IOException {
+        try {
+            return Tablespace.withSizes(upstream, programs);
+        } catch (IOException e) {
+            if (Set.of(StorageLayout.WAL).containsAll(old.linked().keySet())) {
+                return List.of();
+            }
+            throw new IOException("could not list the primary's tablespaces: " + e.getMessage(), e);
+        }
+    }
+
+    /// Takes the backup. The server may run meanwhile.
+    ///
+    /// @param databaseBytes the size of the primary's databases
+    void fetch(PgBasebackup program, long databaseBytes) throws IOException {
+        destination.prepare(version, oldVersion() == version);
+        discard();
+        destination.checkSpace(databaseBytes);
+        staged.createFor(data.path());
+        program.run(programs, upstream, destination.tablespaces(), staged);
+    }
+
+    /// Frees the space of a backup that has failed. An error in doing so must not hide that failure.
+    void discardAfter(IOException failure) {
+        try {
+            discard();
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    /// Removes the backup, unless a pending swap needs it.
+    private void discard() throws IOException {
+        SwapJournal journal = new SwapJournal(data);
+        if (journal.pending().isEmpty()) {
+            journal.forget();
+            staged.remove();
+        }
+    }
+
+    /// Prepares the backup for this host, and begins the swap, which [#finish] completes. The server must be stopped.
+    void beginSwap() throws IOException {
+        DataDirectory copy = new DataDirectory(staged.data());
+        boolean sameDatabase = isSameDatabase(copy);
+        selectHostFiles(sameDatabase);
+        if (sameDatabase) {
+            ConfirmedWal.carryOver(data, copy);
+        }
+        new StartOverrides(copy).removeAll();
+        boolean _ = HostFiles.write(data, copy.path(), upstream);
+        copy.markStandby();
+        StorageLayout old = currentLayout();
+        StorageLayout kept = old.alongside("replaced-" + Disk.stamp());
+        kept.createFor(data.path());
+        for (Path file : HostFiles.in(old.data())) {
+            if (Disk.name(file).endsWith(".conf")
+                    && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+                    && Files.isReadable(file)) {
+                Disk.copy(file, kept.data().resolve(Disk.name(file)));
             }
         }
-        this.real = data.path().toRealPath();
-        this.isEmpty = data.isEmpty();
-        Path parent = Objects.requireNonNull(real.getParent());
-        this.fresh = real.resolveSibling(real.getFileName() + SUFFIX);
-        this.shelter = HostFileShelter.beside(real);
-        if (!Files.isWritable(parent)
-                || !Files.getFileStore(parent).equals(Files.getFileStore(real))) {
-            throw new IOException(
-                    "the base backup is written next to "
-                            + real
-                            + ", but "
-                            + parent
-                            + " is on another file system or cannot be written");
-        }
-        if (Files.isSymbolicLink(real.resolve("pg_wal"))) {
-            throw new IOException(
-                    real.resolve("pg_wal")
-                            + " is a link, but a base backup would have its WAL in the data directory");
-        }
+        new SwapJournal(data)
+                .begin(
+                        SwapJournal.Purpose.BASE_BACKUP,
+                        new Transfer(old, kept, Transfer.Scope.DATABASE_AND_SETTINGS, oldVersion()),
+                        new Transfer(
+                                staged, destination.layout(), Transfer.Scope.EVERYTHING, version));
     }
 
-    /// Makes the copy. The server may run meanwhile.
+    /// Completes the pending swap of a base backup, which an earlier process may have begun.
     ///
-    /// @param version the primary's
-    /// @param databaseBytes its size
-    void fetch(Upstream source, int version, long databaseBytes) throws IOException {
-        upstream = source;
-        PostgresPrograms programs = PostgresPrograms.of(installation(), version);
-        Disk.remove(fresh);
-        long bytes = databaseBytes;
-        for (Path file : shelter.hostFiles()) {
-            bytes += FileAccess.readableBytes(file);
-        }
-        long free = Files.getFileStore(real).getUsableSpace();
-        if (free < bytes + bytes / 10) {
-            throw new IOException(
-                    "the base backup needs "
-                            + (bytes >> 20)
-                            + " MB plus 10%, but only "
-                            + (free >> 20)
-                            + " MB are free beside "
-                            + real);
-        }
-        Disk.directory(fresh);
-        Disk.ownLike(fresh, real, "rwx------");
-        List<String> words = new ArrayList<>(OPTIONS);
-        String conninfo = source.conninfo() + " application_name=pg_basebackup";
-        words.addAll(List.of("-D", fresh.toString(), "-d", conninfo));
-        try {
-            String _ = programs.run("pg_basebackup", words, source.password(), LIMIT);
-        } catch (IOException e) {
-            Disk.remove(fresh);
-            throw e;
-        }
-    }
-
-    /// The directory whose `postmaster.opts` names the installation. An interrupted rewind has moved that file.
-    private DataDirectory installation() {
-        return Files.exists(shelter.directory().resolve("postmaster.opts"))
-                ? new DataDirectory(shelter.directory())
-                : data;
-    }
-
-    /// Puts the copy in the place of the data directory. The server must be stopped.
-    ///
-    /// @return where the old files are now; empty if there were none
-    Optional<Path> install() throws IOException {
-        DataDirectory copy = new DataDirectory(fresh);
-        try {
-            boolean sameDatabase = isSameDatabase(copy);
-            takeHostFiles(sameDatabase);
-            if (sameDatabase) {
-                ConfirmedWal.carryOver(data, copy);
+    /// @return the data directory that has the old files; empty if there were none
+    static Optional<Path> finish(DataDirectory data) throws IOException {
+        StorageLayout kept = new SwapJournal(data).finish().out().to();
+        for (Path directory : kept.directories()) {
+            if (Files.isDirectory(directory)
+                    && !Disk.list(directory).stream().allMatch(Files::isSymbolicLink)) {
+                return Optional.of(kept.data());
             }
-            new StartOverrides(copy).removeAll();
-            boolean _ = HostFiles.write(data, fresh, upstream);
-            copy.markStandby();
-        } catch (IOException e) {
-            Disk.remove(fresh);
-            throw e;
         }
-        Path aside = real.resolveSibling(real.getFileName() + ".replaced-" + Disk.stamp());
-        Optional<Path> old = isEmpty ? Optional.empty() : Optional.of(Files.move(real, aside));
-        Files.move(fresh, real, StandardCopyOption.ATOMIC_MOVE);
-        shelter.retireBeside(aside);
-        Disk.sync(Objects.requireNonNull(real.getParent()));
-        return old;
+        kept.remove();
+        return Optional.empty();
+    }
+
+    /// The old server may have created or dropped a tablespace during the backup. A missing directory has nothing to keep.
+    private StorageLayout currentLayout() throws IOException {
+        StorageLayout now = StorageLayout.of(data.path());
+        SortedMap<String, Path> present = new TreeMap<>(now.linked());
+        present.values().removeIf(directory -> !Files.isDirectory(directory));
+        return new StorageLayout(now.data(), present);
+    }
+
+    private int oldVersion() {
+        try {
+            return data.version();
+        } catch (IOException _) {
+            return version; // The directory is empty or damaged.
+        }
     }
 
     private boolean isSameDatabase(DataDirectory copy) throws IOException {
@@ -144,25 +149,38 @@ final class BaseCopy {
         }
     }
 
-    /// A host without a database keeps the configuration of the source, because it may have no other. A host that gets this
-    /// database for the first time keeps the source's `postgresql.auto.conf`, which has the settings for replication.
-    private void takeHostFiles(boolean sameDatabase) throws IOException {
-        boolean configured = Files.exists(real.resolve("PG_VERSION")) || shelter.exists();
-        Set<String> fromSource =
-                sameDatabase ? Set.of() : Set.of(HostFiles.AUTO, StartOverrides.LIST);
-        for (Path file : HostFiles.in(fresh)) {
-            String name = Disk.name(file);
-            if (configured ? !fromSource.contains(name) : LOGS.contains(name)) {
+    /// Leaves only those host files in the backup that are to be installed. The host's own files stay in place.
+    ///
+    /// A host without a database gets the configuration of the source, because it may have no other. A host that gets this
+    /// database for the first time gets the source's `postgresql.auto.conf`, which has the settings for replication.
+    private void selectHostFiles(boolean sameDatabase) throws IOException {
+        boolean configured = Files.exists(data.path().resolve("PG_VERSION"));
+        for (Path file : Disk.list(staged.data())) {
+            if (!HostFiles.isDatabase(file) && !isTakenFromSource(file, configured, sameDatabase)) {
                 Disk.remove(file);
             }
         }
-        for (Path file : shelter.hostFiles()) {
-            if (!fromSource.contains(Disk.name(file))) {
-                Disk.copy(file, fresh.resolve(Disk.name(file)));
+        for (String name : HostFiles.SETTINGS) {
+            if (sameDatabase && Files.exists(data.path().resolve(name))) {
+                Disk.copy(data.path().resolve(name).toRealPath(), staged.data().resolve(name));
             }
         }
-        if (configured) {
-            Files.setPosixFilePermissions(fresh, Files.getPosixFilePermissions(real));
+        if (!configured) {
+            // PostgreSQL refuses the mode that the root of a new file system has.
+            Files.setPosixFilePermissions(
+                    data.path(), Files.getPosixFilePermissions(staged.data()));
         }
+    }
+
+    private boolean isTakenFromSource(Path file, boolean configured, boolean sameDatabase) {
+        String name = Disk.name(file);
+        if (HostFiles.SETTINGS.contains(name)) {
+            return !sameDatabase;
+        }
+        return !configured
+                && !LOGS.contains(name)
+                && !name.equals(SwapJournal.FILE)
+                && !StorageLayout.staysOnVolume(file)
+                && !Files.exists(data.path().resolve(name), LinkOption.NOFOLLOW_LINKS);
     }
 }

@@ -13,6 +13,9 @@ import java.nio.file.Path;
 /// @param state what the server did when it last wrote the file (`DBState`)
 /// @param checkpoint where its last checkpoint begins
 public record ControlFile(String systemId, int state, WalPosition checkpoint) {
+    /// Stands for the file of a database that an interrupted rewind has left in another directory.
+    static final ControlFile UNKNOWN = new ControlFile("", 0, new WalPosition(0, 0));
+
     private static final int STATE = 16;
     private static final int CHECKPOINT = 32;
     private static final int TIMELINE = 48;

@@ -111,13 +111,27 @@ public record DataDirectory(Path path) {
         return ControlFile.of(path);
     }
 
-    /// Whether there is no database yet: the directory is missing, or has no files.
+    /// Whether there is no database yet: the directory is missing, or has only what an empty volume and a prepared
+    /// `pg_wal` leave in it.
     public boolean isEmpty() throws IOException {
         try (Stream<Path> entries = Files.list(path)) {
-            return entries.findAny().isEmpty();
+            return entries.allMatch(entry ->
+                    StorageLayout.staysOnVolume(entry)
+                            || Disk.name(entry).equals(StorageLayout.WAL));
         } catch (NoSuchFileException _) {
             return true;
         }
+    }
+
+    /// This directory, followed by those of the tablespaces, and of the WAL if `pg_wal` is a link or a mount point.
+    public List<Path> directories() throws IOException {
+        return StorageLayout.of(path).directories();
+    }
+
+    /// Removes an empty `lost+found` of another user from each of the [#directories]. `pg_basebackup` and `pg_rewind` fail if
+    /// their source server has a directory that it cannot read.
+    public void removeEmptyLostAndFound() throws IOException {
+        StorageLayout.of(path).removeEmptyLostAndFound();
     }
 
     /// The first process of the running server; empty if none runs. `postmaster.pid` alone proves nothing: a server that

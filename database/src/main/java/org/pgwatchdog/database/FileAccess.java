@@ -4,11 +4,9 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
-import java.util.List;
 
 /// Finds files whose permissions would stop a rewind or a base backup half way. The dry run of `pg_rewind` does not find
 /// them, because it opens no file for writing.
@@ -52,7 +50,9 @@ final class FileAccess {
         }
         if (found.isDirectory()) {
             for (Path entry : Disk.list(file)) {
-                makeWritable(entry);
+                if (!StorageLayout.staysOnVolume(entry)) {
+                    makeWritable(entry);
+                }
             }
         }
     }
@@ -71,7 +71,7 @@ final class FileAccess {
         if (!Files.isDirectory(location)
                 || !Files.getOwner(location).equals(server.owner())
                 || !Files.isWritable(location)
-                || !Disk.list(location).isEmpty()) {
+                || !Disk.list(location).stream().allMatch(StorageLayout::staysOnVolume)) {
             throw RewindRefusal.temporary(
                     "the primary has a new tablespace in " + location,
                     "make that an empty directory of "
@@ -80,22 +80,10 @@ final class FileAccess {
         }
     }
 
-    /// The size of a file or directory tree that is to be copied. A running server may remove log files meanwhile.
-    ///
-    /// @throws IOException naming a file that this process cannot read
-    static long readableBytes(Path file) throws IOException {
-        try {
-            PosixFileAttributes found = Disk.attributes(file);
-            if (!found.isSymbolicLink() && !Files.isReadable(file)) {
-                throw refusal(file, "cannot be read");
-            }
-            long bytes = found.size();
-            for (Path entry : found.isDirectory() ? Disk.list(file) : List.<Path>of()) {
-                bytes += readableBytes(entry);
-            }
-            return bytes;
-        } catch (NoSuchFileException _) {
-            return 0;
+    /// Checks that this process may change a directory, which renaming it requires.
+    void checkWritable(Path directory) throws IOException {
+        if (!Files.isWritable(directory)) {
+            throw denied(directory, "cannot be written by " + server.owner().getName());
         }
     }
 

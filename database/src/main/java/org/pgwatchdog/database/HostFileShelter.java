@@ -4,9 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 
 /// A directory that holds the [HostFiles] while `pg_rewind` runs, which would overwrite or remove them. The files are
 /// renamed if possible, so they keep their owner and mode, and their size does not matter. After a crash at any point, each
@@ -74,25 +72,6 @@ record HostFileShelter(Path data, Path directory) {
         Disk.sync(data);
         Disk.remove(directory);
         Disk.sync(Objects.requireNonNull(directory.getParent()));
-    }
-
-    /// The host's files, wherever an interrupted rewind has left them.
-    List<Path> hostFiles() throws IOException {
-        Map<String, Path> files = new TreeMap<>();
-        if (!Files.exists(directory.resolve(COMPLETE))) {
-            HostFiles.in(data).forEach(file -> files.put(Disk.name(file), file));
-        }
-        if (exists()) {
-            sheltered().forEach(file -> files.put(Disk.name(file), file));
-        }
-        return List.copyOf(files.values());
-    }
-
-    /// Renames what an interrupted rewind has left, after a base backup has replaced the data directory.
-    void retireBeside(Path replaced) throws IOException {
-        if (exists()) {
-            Files.move(directory, beside(replaced).directory());
-        }
     }
 
     private List<Path> sheltered() throws IOException {

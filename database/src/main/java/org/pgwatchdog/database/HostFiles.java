@@ -16,6 +16,9 @@ final class HostFiles {
     /// PostgreSQL reads it last, so it overrides what scripts have written elsewhere.
     static final String AUTO = "postgresql.auto.conf";
 
+    /// The host's files that pgwatchdog changes, and that a base backup replaces by edited versions.
+    static final List<String> SETTINGS = List.of(AUTO, StartOverrides.LIST);
+
     /// Several threads may change [#AUTO] at the same time.
     static final Object AUTO_LOCK = new Object();
 
@@ -37,7 +40,9 @@ final class HostFiles {
 
     /// The entries at the top of a data directory that belong to the host.
     static List<Path> in(Path directory) throws IOException {
-        return Disk.list(directory).stream().filter(entry -> !isDatabase(entry)).toList();
+        return Disk.list(directory).stream()
+                .filter(entry -> !isDatabase(entry) && !StorageLayout.staysOnVolume(entry))
+                .toList();
     }
 
     /// Whether an entry at the top of a data directory belongs to the database.

@@ -35,6 +35,8 @@ public final class LocalServer {
     private final ServerLog log;
     private final StopNote stopNote;
     private final StartOverrides overrides;
+    private final SwapJournal journal;
+    private final PgBasebackup backup = new PgBasebackup();
     private @Nullable Reading reading;
 
     private record Reading(Future<Condition> task, long begun) {}
@@ -45,7 +47,7 @@ public final class LocalServer {
     /// @param timeline the newest of which it has files
     /// @param marked whether it starts as a standby
     /// @param unfinished whether a rewind has begun and not ended
-    /// @param copyOrdered whether [#orderCopy] waits for its copy
+    /// @param copyOrdered whether [#copy] is due, because of [#orderCopy] or because it was interrupted while it moved files
     /// @param freeBytes on the disk of its log
     public record Condition(
             DataDirectory.Role role,
@@ -67,6 +69,7 @@ public final class LocalServer {
         this.log = new ServerLog(data, stateDirectory.resolve(name + ".log"));
         this.stopNote = new StopNote(stateDirectory, backend);
         this.overrides = new StartOverrides(data);
+        this.journal = new SwapJournal(data);
     }
 
     public DataDirectory data() {
@@ -114,6 +117,20 @@ public final class LocalServer {
         return Files.exists(unfinished);
     }
 
+    /// Whether [#copy] has begun to exchange the files and has not ended. PostgreSQL cannot start until it is called again.
+    public boolean isHalfReplaced() {
+        try {
+            return journal.isPending(SwapJournal.Purpose.BASE_BACKUP);
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /// How far the base backup of [#copy] is; empty if none is being taken. May be called during that step.
+    public Optional<BackupProgress> backupProgress() {
+        return backup.progress();
+    }
+
     /// Whether it was pgwatchdog that shut the server down last, in order to start it again.
     public boolean awaitsRestart() {
         return stopNote.exists();
@@ -138,14 +155,16 @@ public final class LocalServer {
     }
 
     private Condition read() throws IOException {
-        if (data.isEmpty()) {
+        Optional<SwapJournal.Purpose> swap = journal.pending().map(SwapJournal.Swap::purpose);
+        if (swap.isPresent() || data.isEmpty()) {
+            boolean rewinding = swap.equals(Optional.of(SwapJournal.Purpose.REWIND));
             return new Condition(
                     DataDirectory.Role.STOPPED,
-                    Optional.empty(),
+                    rewinding ? Optional.of(ControlFile.UNKNOWN) : Optional.empty(),
                     0,
                     false,
-                    false,
-                    Files.exists(copyOrder),
+                    rewinding,
+                    !rewinding && (swap.isPresent() || Files.exists(copyOrder)),
                     Long.MAX_VALUE);
         }
         ControlFile control = data.control();
@@ -463,24 +482,37 @@ public final class LocalServer {
         new Rewind(data, unfinished).carryOut(source, upstream);
     }
 
-    /// Replaces the database by a copy of the primary, and leaves it stopped.
+    /// Replaces the database by a base backup of the primary, and leaves it stopped. If an earlier call was interrupted while
+    /// it exchanged the files, this call only completes that exchange.
     ///
-    /// @param version the primary's
-    /// @param bytes its size
-    /// @param stillWanted asked when the copy is whole, before the server is stopped
-    /// @return where the old files are now; empty if there were none
+    /// @param version the primary's major version
+    /// @param bytes the size of its databases
+    /// @param stillWanted asked when the backup is complete, before the server is stopped
+    /// @return the data directory that has the old files now; empty if there were none
     public Optional<Path> copy(
             Upstream upstream, int version, long bytes, BooleanSupplier stillWanted)
             throws IOException {
-        BaseCopy copy = new BaseCopy(data);
-        copy.fetch(upstream, version, bytes);
-        if (!stillWanted.getAsBoolean()) {
-            throw new IOException("the primary has changed during the base backup");
+        if (!Files.exists(data.path())) {
+            Disk.directory(data.path());
         }
-        if (data.runs()) {
-            stop();
+        if (!journal.isPending(SwapJournal.Purpose.BASE_BACKUP)) {
+            new Rewind(data, unfinished).returnFiles();
+            BaseCopy copy = new BaseCopy(data, upstream, version);
+            try {
+                copy.fetch(backup, bytes);
+                if (!stillWanted.getAsBoolean()) {
+                    throw new IOException("the primary has changed during the base backup");
+                }
+                if (data.runs()) {
+                    stop();
+                }
+                copy.beginSwap();
+            } catch (IOException e) {
+                copy.discardAfter(e);
+                throw e;
+            }
         }
-        Optional<Path> old = copy.install();
+        Optional<Path> old = BaseCopy.finish(data);
         Files.deleteIfExists(unfinished);
         Files.deleteIfExists(copyOrder);
         return old;

@@ -128,7 +128,21 @@ final class PostgresPrograms {
     /// The same, however it ends.
     CommandOutcome attempt(String name, List<String> arguments, String password, Duration limit)
             throws IOException {
-        CommandLine command = command(binaries.resolve(name), arguments);
+        return attempt(command(binaries.resolve(name), arguments), password, limit);
+    }
+
+    /// The same with its standard error in a file, which can be read while the program runs.
+    CommandOutcome attemptWithErrorsIn(
+            Path file, String name, List<String> arguments, String password, Duration limit)
+            throws IOException {
+        List<String> words =
+                new ArrayList<>(List.of("-c", "exec \"$@\" 2>>\"$0\"", file.toString()));
+        words.add(binaries.resolve(name).toString());
+        words.addAll(arguments);
+        return attempt(command(name, Path.of("/bin/sh"), words), password, limit);
+    }
+
+    private CommandOutcome attempt(CommandLine command, String password, Duration limit) {
         return runner.runQuietly(
                 password.isEmpty() ? command : command.with("PGPASSWORD", password), limit);
     }
@@ -162,7 +176,11 @@ final class PostgresPrograms {
     }
 
     private CommandLine command(Path program, List<String> arguments) throws IOException {
-        String name = String.valueOf(program.getFileName());
+        return command(Disk.name(program), program, arguments);
+    }
+
+    private CommandLine command(String name, Path program, List<String> arguments)
+            throws IOException {
         Map<String, String> environment = Map.of("LC_ALL", "C");
         if (name.equals("psql") || name.equals("pg_basebackup") || name.equals("pg_rewind")) {
             environment = Map.of("LC_ALL", "C", "PGOPTIONS", SESSION);

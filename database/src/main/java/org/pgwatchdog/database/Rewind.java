@@ -21,7 +21,6 @@ record Rewind(DataDirectory data, Path unfinished) {
     /// `pg_rewind` copies everything that has changed since the divergence. A source that vanishes ends it sooner.
     private static final Duration LIMIT = Duration.ofDays(1);
 
-    private static final Duration QUERY_LIMIT = Duration.ofSeconds(10);
     private static final String PROGRAM = "pg_rewind";
 
     /// With `--progress`, PostgreSQL 12 to 18 print this immediately before the first change.
@@ -145,7 +144,7 @@ record Rewind(DataDirectory data, Path unfinished) {
 
     /// The host's files stay in place if possible, so that a crash during the dry run leaves a server that can start.
     private CommandOutcome dryRun(Upstream source) throws IOException {
-        CommandOutcome outcome = run(PostgresPrograms.of(data), source, "--dry-run");
+        CommandOutcome outcome = run(PostgresPrograms.of(data), data.path(), source, "--dry-run");
         if (!outcome.succeeded()
                 && FILE_CONFLICT.matcher(outcome.printed()).find()
                 && !Files.exists(unfinished)) {
@@ -167,7 +166,11 @@ record Rewind(DataDirectory data, Path unfinished) {
         if (data.runs()) {
             throw RewindRefusal.temporary("PostgreSQL has been started meanwhile", "");
         }
-        Disk.note(unfinished, data.path().toRealPath() + "\n");
+        StorageLayout layout = StorageLayout.of(data.path());
+        if (layout.hasVolumeFiles()) {
+            return runInSubdirectories(programs, layout, source, option);
+        }
+        Disk.note(unfinished, layout.data() + "\n");
         try {
             shelter.moveIn();
         } catch (IOException e) {
@@ -176,11 +179,52 @@ record Rewind(DataDirectory data, Path unfinished) {
             throw e;
         }
         try {
-            return run(programs, source, option);
+            return run(programs, data.path(), source, option);
         } finally {
             data.markStandby();
             shelter.moveBack();
         }
+    }
+
+    /// `pg_rewind` removes every file that the source lacks. That would include the old files that a base backup has kept
+    /// on a volume, which are too large to leave it. The database is therefore moved to directories of its own meanwhile.
+    private CommandOutcome runInSubdirectories(
+            PostgresPrograms programs, StorageLayout layout, Upstream source, String option)
+            throws IOException {
+        Transfer.checkMovable(layout.data());
+        StorageLayout alone = layout.alongside("pgwatchdog-rewind");
+        SwapJournal journal = new SwapJournal(data);
+        alone.remove();
+        alone.createFor(layout.data());
+        Disk.note(unfinished, layout.data() + "\n");
+        try {
+            journal.begin(
+                    SwapJournal.Purpose.REWIND,
+                    new Transfer(layout, alone, Transfer.Scope.DATABASE, data.version()),
+                    new Transfer(alone, layout, Transfer.Scope.DATABASE, data.version()));
+            SwapJournal.Swap _ = journal.moveOut();
+        } catch (IOException e) {
+            if (journal.pending().isPresent()) {
+                SwapJournal.Swap _ = journal.finish();
+            }
+            markFinished();
+            throw e;
+        }
+        try {
+            return run(programs, alone.data(), source, option);
+        } finally {
+            data.markStandby();
+            SwapJournal.Swap _ = journal.finish();
+        }
+    }
+
+    /// Returns the files that an interrupted rewind has moved. The database remains unusable.
+    void returnFiles() throws IOException {
+        SwapJournal journal = new SwapJournal(data);
+        if (journal.isPending(SwapJournal.Purpose.REWIND)) {
+            SwapJournal.Swap _ = journal.finish();
+        }
+        shelter().moveBack();
     }
 
     private HostFileShelter shelter() throws IOException {
@@ -198,15 +242,10 @@ record Rewind(DataDirectory data, Path unfinished) {
         if (!programs.has("psql")) {
             return List.of();
         }
-        String query = "SELECT oid, pg_tablespace_location(oid) FROM pg_tablespace";
-        List<String> words = List.of("-XAtw", "-d", source.conninfo(), "-c", query);
-        Path links = data.path().resolve("pg_tblspc");
-        return programs.run("psql", words, source.password(), QUERY_LIMIT)
-                .lines()
-                .filter(line -> line.matches("\\d+\\|/.*"))
-                .map(line -> line.split("\\|", 2))
-                .filter(row -> !Files.exists(links.resolve(row[0]), LinkOption.NOFOLLOW_LINKS))
-                .map(row -> Path.of(row[1]))
+        return Tablespace.of(source, programs).stream()
+                .filter(one ->
+                        !Files.exists(data.path().resolve(one.link()), LinkOption.NOFOLLOW_LINKS))
+                .map(Tablespace::location)
                 .toList();
     }
 
@@ -220,14 +259,15 @@ record Rewind(DataDirectory data, Path unfinished) {
                         && !output.contains(BEGINNING));
     }
 
-    private CommandOutcome run(PostgresPrograms programs, Upstream source, String option)
+    private CommandOutcome run(
+            PostgresPrograms programs, Path target, Upstream source, String option)
             throws IOException {
         List<String> words = new ArrayList<>(List.of(option));
         if (data.version() >= 13) {
             // Its own crash recovery would remove WAL that it needs afterwards.
             words.add("--no-ensure-shutdown");
         }
-        words.addAll(List.of("-D", data.path().toString(), "--source-server=" + source.conninfo()));
+        words.addAll(List.of("-D", target.toString(), "--source-server=" + source.conninfo()));
         return programs.attempt(PROGRAM, words, source.password(), LIMIT);
     }
 }

@@ -52,7 +52,6 @@ class HostFileShelterTest {
         Files.writeString(shelter.directory().resolve("waiting" + Disk.PART), "");
         Files.writeString(data.resolve("waiting"), "");
 
-        assertThat(shelter.hostFiles()).map(Disk::name).containsExactly("moved", "waiting");
         shelter.moveBack();
 
         assertThat(names(data)).containsExactly("moved", "waiting");

@@ -206,6 +206,7 @@ final class Database implements AutoCloseable {
                 }
                 case CHECKPOINT -> {
                     checkpoint();
+                    removeEmptyLostAndFound();
                     long bytes = size();
                     return new Reply(Trouble.NONE, "", report(), WalHistory.NONE, bytes, false);
                 }
@@ -442,6 +443,24 @@ final class Database implements AutoCloseable {
     /// Until its first checkpoint, a promoted server shows `pg_rewind` its old timeline.
     void checkpoint() throws SessionException {
         askSlowly("CHECKPOINT");
+    }
+
+    /// Every base backup and every rewind asks its source for a checkpoint first, so this is done in time for both.
+    private void removeEmptyLostAndFound() {
+        try {
+            if (local.isPresent()) {
+                local.get().data().removeEmptyLostAndFound();
+            }
+        } catch (IOException _) {
+            // If the directory is in the way, pg_basebackup or pg_rewind names it.
+        }
+    }
+
+    /// Adds the progress of the base backup that it is receiving, if any.
+    Reply withProgress(Reply reply) {
+        return local.flatMap(LocalServer::backupProgress)
+                .map(now -> reply.with(new Reply.Progress(now.copiedBytes(), now.totalBytes())))
+                .orElse(reply);
     }
 
     /// The size of its databases.

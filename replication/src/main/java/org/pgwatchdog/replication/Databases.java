@@ -198,7 +198,7 @@ final class Databases implements AutoCloseable {
         }
         Reply reply =
                 mayFollow(database, order)
-                        ? keeper.complete(database.carryOut(order))
+                        ? database.withProgress(keeper.complete(database.carryOut(order)))
                         : Reply.failed(
                                 order.backend(),
                                 "backend "

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.DivergedWal;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.RewindRefusal;
@@ -126,9 +128,7 @@ final class Rebuild {
 
     private StepFailure failure(Basis basis, IOException e) throws StepFailure {
         if (!(e instanceof RewindRefusal refusal)) {
-            // The message of such an exception may be only a file name.
-            String cause = e instanceof FileSystemException ? e.toString() : e.getMessage();
-            return StepFailure.of("the server is not rewound yet: " + cause);
+            return StepFailure.of("the server is not rewound yet: " + reason(e));
         }
         if (refusal.isCausedByForeignFile()) {
             return new StepFailure(foreignFile(refusal, database.member().host()));
@@ -191,26 +191,44 @@ final class Rebuild {
                                             () -> isStillPrimary(basis));
                             repairs.tell(
                                     false,
-                                    "is copied"
-                                            + old.map(path ->
-                                                            "; its old files are in "
-                                                                    + path
-                                                                    + " until you remove them")
-                                                    .orElse(""));
+                                    "has been rebuilt"
+                                            + (old.isPresent() ? describeOldFiles(old.get()) : ""));
                         });
                     } catch (IOException e) {
-                        if (wasRunning) {
+                        if (wasRunning && !server.isHalfReplaced()) {
                             startAfterFailure();
                         }
-                        throw new StepFailure(
-                                Trouble.Code.COPY_FAILED,
-                                "the rebuild failed, and the data directory is unchanged: "
-                                        + e.getMessage(),
-                                "correct the cause, then run: pgwatchdog database copy " + backend);
+                        throw copyFailure(server, e);
                     } finally {
                         fetching = false;
                     }
                     repairs.start(false);
                 });
+    }
+
+    private static String describeOldFiles(Path old) throws IOException {
+        return new DataDirectory(old)
+                .directories().stream()
+                        .map(Path::toString)
+                        .collect(
+                                Collectors.joining(
+                                        ", ", "; its old files are in ", " until you remove them"));
+    }
+
+    private StepFailure copyFailure(LocalServer server, IOException e) {
+        String state =
+                server.isHalfReplaced()
+                        ? "the base backup is complete, but could not be moved into place: "
+                        : "the rebuild failed, and the data directory is unchanged: ";
+        return new StepFailure(
+                Trouble.Code.COPY_FAILED,
+                state + reason(e),
+                "correct the cause on host %s, then run: pgwatchdog database copy %d"
+                        .formatted(database.member().host(), backend));
+    }
+
+    /// The message of a [FileSystemException] may be only a file name.
+    private static String reason(IOException e) {
+        return e instanceof FileSystemException ? e.toString() : String.valueOf(e.getMessage());
     }
 }

@@ -15,6 +15,7 @@ import org.pgwatchdog.replication.rules.WalHistory;
 /// @param bytes for [Order.Kind#CHECKPOINT]
 /// @param busy whether an operator's order for this database is still being carried out
 /// @param lastPrimary what the answering node last saw of the cluster's primary; null if it does not say
+/// @param progress of the base backup that this database is receiving; null if there is none, or the node does not say
 public record Reply(
         Trouble failure,
         String text,
@@ -22,7 +23,13 @@ public record Reply(
         WalHistory history,
         long bytes,
         boolean busy,
-        @Nullable LastPrimary lastPrimary) {
+        @Nullable LastPrimary lastPrimary,
+        @Nullable Progress progress) {
+    /// How much of a base backup has been copied.
+    ///
+    /// @param totalBytes an estimate, which grows if the database does
+    public record Progress(long copiedBytes, long totalBytes) {}
+
     /// A report of the cluster's primary, which a leader may need after that primary and the previous leader are gone.
     public record LastPrimary(Report report, long ageMillis) {
         public LastPrimary {
@@ -34,6 +41,18 @@ public record Reply(
         Objects.requireNonNull(failure);
         Objects.requireNonNull(report);
         Objects.requireNonNull(history);
+    }
+
+    /// A reply that says nothing about a base backup.
+    public Reply(
+            Trouble failure,
+            String text,
+            Report report,
+            WalHistory history,
+            long bytes,
+            boolean busy,
+            @Nullable LastPrimary lastPrimary) {
+        this(failure, text, report, history, bytes, busy, lastPrimary, null);
     }
 
     /// A reply that says nothing about the primary.
@@ -48,11 +67,15 @@ public record Reply(
     }
 
     Reply with(Report other) {
-        return new Reply(failure, text, other, history, bytes, busy, lastPrimary);
+        return new Reply(failure, text, other, history, bytes, busy, lastPrimary, progress);
     }
 
     Reply with(LastPrimary seen) {
-        return new Reply(failure, text, report, history, bytes, busy, seen);
+        return new Reply(failure, text, report, history, bytes, busy, seen, progress);
+    }
+
+    Reply with(Progress now) {
+        return new Reply(failure, text, report, history, bytes, busy, lastPrimary, now);
     }
 
     static Reply of(Report report) {
@@ -68,7 +91,7 @@ public record Reply(
         return new Reply(why, "", Report.unknown(backend), WalHistory.NONE, 0, false);
     }
 
-    /// An order that was refused, or that nobody answered.
+    /// An order that was refused, or that was not answered.
     public static Reply failed(int backend, String why) {
         return failed(backend, StepFailure.of(why).trouble());
     }

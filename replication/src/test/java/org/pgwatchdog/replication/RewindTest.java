@@ -120,7 +120,7 @@ class RewindTest {
     }
 
     /// All servers share one host here, so each moves the directory away before the next one replays its creation.
-    private static void createTablespace(Trio trio) throws Exception {
+    static void createTablespace(Trio trio) throws Exception {
         for (int id : List.of(1, 2)) {
             trio.sql(id, "SELECT pg_wal_replay_pause()");
         }

@@ -19,7 +19,7 @@ import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
 
 /// Carries out an operator's orders in the command's own process: for a script on a host where no pgwatchdog manages
-/// replication, such as a native leader's `failover_command`. The databases themselves say which is the primary.
+/// replication, such as the `failover_command` of a Pgpool-II with the built-in watchdog. The databases themselves say which is the primary.
 public final class WithoutDaemon implements Cluster, AutoCloseable {
     private final Set<Integer> backends;
     private final Consumer<String> lines;
@@ -69,7 +69,7 @@ public final class WithoutDaemon implements Cluster, AutoCloseable {
                         order.backend(),
                         primaries.isEmpty()
                                 ? "no backend answers as a primary"
-                                : "several backends are primaries; stop those that are not to be");
+                                : "several backends are primaries; stop all but the one that is to remain the primary");
             }
             primary = primaries.getFirst().backend();
             detached.add(order.backend());
@@ -113,7 +113,7 @@ public final class WithoutDaemon implements Cluster, AutoCloseable {
         return Optional.empty();
     }
 
-    /// The pools are left to the script.
+    /// Attaching and detaching in Pgpool-II is left to the script.
     @Override
     public Optional<String> setAttached(int backend, boolean attached) {
         boolean _ = attached ? detached.remove(backend) : detached.add(backend);
@@ -122,7 +122,7 @@ public final class WithoutDaemon implements Cluster, AutoCloseable {
 
     @Override
     public Optional<String> switchOver(int successor) {
-        return Optional.of("there is no cluster of watchdogs here");
+        return Optional.of("a switchover needs the running pgwatchdog");
     }
 
     @Override

@@ -44,6 +44,15 @@ class OrderJsonTest {
     }
 
     @Test
+    void progressOfABaseBackupIsOptional() {
+        String text = REPLY.replace("'busy'", "'progress':{'copiedBytes':3,'totalBytes':9},'busy'");
+
+        assertThat(OrderJson.reply(JsonParser.parseString(REPLY)).progress()).isNull();
+        assertThat(OrderJson.reply(JsonParser.parseString(text)).progress())
+                .isEqualTo(new Reply.Progress(3, 9));
+    }
+
+    @Test
     void detailsKeepTheirNames() {
         String details =
                 """

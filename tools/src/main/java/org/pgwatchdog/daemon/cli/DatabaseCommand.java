@@ -190,9 +190,10 @@ final class DatabaseCommand extends CommandGroup {
                 "Rebuilds a standby from a base backup of the primary, and waits until it is"
                         + " streaming.",
                 "The data directory of BACKEND is REPLACED; those of the other backends are not."
-                        + " The old files are not deleted: when the backup is complete, the old"
-                        + " directory is renamed to NAME.replaced-TIME. The disk must have room"
-                        + " for both directories."
+                        + " The old files are not deleted: when the backup is complete, they are"
+                        + " moved to a directory whose name ends in replaced-TIME. The WAL and the"
+                        + " tablespaces stay on their volumes, and each volume must have room for"
+                        + " the old and the new files. Progress is printed to standard error."
             },
             footer = "  pgwatchdog database copy 2")
     static final class Copy extends DatabaseStep {

@@ -21,7 +21,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 abstract class DatabaseStep extends DaemonCommand {
     private static final Duration PAUSE = Duration.ofMillis(300);
 
-    /// How long the node that carries out an order may be silent.
+    /// How long the node that carries out an order may fail to respond.
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);
 
     /// The troubles that do not keep a server from streaming or from being the primary.
@@ -35,7 +35,7 @@ abstract class DatabaseStep extends DaemonCommand {
                     Trouble.Code.ARCHIVER_FAILING,
                     Trouble.Code.UNARCHIVED_WAL);
 
-    /// Whoever carries out orders.
+    /// Executes commands: the daemon, or this process.
     private interface Executor {
         Reply carryOut(Order order) throws IOException, BadConfiguration;
     }
@@ -110,13 +110,15 @@ abstract class DatabaseStep extends DaemonCommand {
         }
         Reply last = first;
         long heard = System.nanoTime();
-        try (var _ = Terminal.waiting("waiting until it streams")) {
+        try (ProgressOutput progress =
+                new ProgressOutput(order().backend(), commandLine().getErr())) {
             while (last.succeeded()
                     ? last.busy()
                     : System.nanoTime() - heard < SILENCE_MAX.toNanos()) {
                 Thread.sleep(PAUSE);
                 last = executor.carryOut(Order.of(Order.Kind.LOOK, order().backend()));
                 heard = last.succeeded() ? System.nanoTime() : heard;
+                progress.show(last.progress(), Duration.ofNanos(System.nanoTime()));
             }
         }
         return print(outcome(order().backend(), last));

@@ -1,0 +1,143 @@
+package org.pgwatchdog.database;
+
+import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The directories that hold one database cluster. Each of them may be on a file system of its own.
+///
+/// @param data the real path of the data directory
+/// @param linked the other directories, by their names in the data directory: `pg_tblspc/OID` for each tablespace, and
+///     `pg_wal` if that is a symbolic link or a mount point
+record StorageLayout(Path data, SortedMap<String, Path> linked) {
+    static final String WAL = "pg_wal";
+    static final String TABLESPACES = "pg_tblspc";
+
+    /// The subdirectory for files that must stay on a volume although they are not part of the database.
+    private static final String COPIES = "pgwatchdog.copies";
+
+    /// `pg_basebackup` and `pg_rewind` do not copy a directory with this prefix from their source. `pg_rewind` recognizes it
+    /// only below the top level, which is one reason for [#COPIES].
+    private static final String EXCLUDED = "pgsql_tmp.";
+
+    private static final String LOST_AND_FOUND = "lost+found";
+
+    /// Reads the layout of an existing directory. The target of a link may be missing.
+    static StorageLayout of(Path dataDirectory) throws IOException {
+        Path data = dataDirectory.toRealPath();
+        SortedMap<String, Path> linked = new TreeMap<>();
+        Path wal = data.resolve(WAL);
+        if (Files.isSymbolicLink(wal)) {
+            linked.put(WAL, target(wal));
+        } else if (MountPoints.contains(wal)) {
+            linked.put(WAL, wal);
+        }
+        if (Files.isDirectory(data.resolve(TABLESPACES))) {
+            for (Path link : Disk.list(data.resolve(TABLESPACES))) {
+                if (Files.isSymbolicLink(link)) {
+                    linked.put(TABLESPACES + "/" + Disk.name(link), target(link));
+                }
+            }
+        }
+        return new StorageLayout(data, linked);
+    }
+
+    private static Path target(Path link) throws IOException {
+        Path target = Files.readSymbolicLink(link);
+        return target.isAbsolute() ? target : link.resolveSibling(target).normalize();
+    }
+
+    /// Whether an entry of one of the directories belongs to the volume, and so is never moved or removed.
+    static boolean staysOnVolume(Path entry) {
+        return Disk.name(entry).equals(COPIES) || Disk.name(entry).equals(LOST_AND_FOUND);
+    }
+
+    /// All directories, beginning with the data directory.
+    List<Path> directories() {
+        List<Path> all = new ArrayList<>(List.of(data));
+        all.addAll(linked.values());
+        return all;
+    }
+
+    /// The place for a second cluster whose files can be exchanged with those of this one by renaming them. Its data
+    /// directory is beside this one if possible. All other directories are inside their counterparts.
+    StorageLayout alongside(String suffix) throws IOException {
+        boolean beside =
+                Files.isWritable(Objects.requireNonNull(data.getParent()))
+                        && !MountPoints.contains(data);
+        SortedMap<String, Path> others = new TreeMap<>();
+        linked.forEach((name, directory) -> others.put(name, inside(directory, suffix)));
+        return new StorageLayout(
+                beside ? data.resolveSibling(Disk.name(data) + "." + suffix) : inside(data, suffix),
+                others);
+    }
+
+    private static Path inside(Path directory, String suffix) {
+        return directory.resolve(COPIES).resolve(EXCLUDED + suffix);
+    }
+
+    /// Creates the directories of a layout that [#alongside] has returned. They must not exist.
+    void createFor(Path owned) throws IOException {
+        for (Path directory : directories()) {
+            Path parent = Objects.requireNonNull(directory.getParent());
+            if (!Files.exists(parent)) {
+                create(parent, owned);
+            }
+            create(directory, owned);
+        }
+    }
+
+    private static void create(Path directory, Path owned) throws IOException {
+        Disk.ownLike(Files.createDirectory(directory), owned, "rwx------");
+        Disk.sync(Objects.requireNonNull(directory.getParent()));
+    }
+
+    /// Removes the directories of a layout that [#alongside] has returned, with their contents.
+    void remove() throws IOException {
+        for (Path directory : directories()) {
+            Disk.remove(directory);
+            Path parent = Objects.requireNonNull(directory.getParent());
+            if (Disk.name(parent).equals(COPIES)) {
+                removeIfEmpty(parent);
+            }
+        }
+    }
+
+    /// Whether a directory has entries that `pg_rewind` must not see, because it would remove them or fail on them.
+    boolean hasVolumeFiles() throws IOException {
+        for (Path directory : directories()) {
+            Path copies = directory.resolve(COPIES);
+            if (Files.exists(directory.resolve(LOST_AND_FOUND))
+                    || (Files.exists(copies) && !Disk.list(copies).isEmpty())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Removes each `lost+found` that is empty and belongs to another user than the data directory.
+    void removeEmptyLostAndFound() throws IOException {
+        for (Path directory : directories()) {
+            Path found = directory.resolve(LOST_AND_FOUND);
+            if (Files.isDirectory(found, LinkOption.NOFOLLOW_LINKS)
+                    && !Files.getOwner(found).equals(Files.getOwner(data))) {
+                removeIfEmpty(found);
+            }
+        }
+    }
+
+    private static void removeIfEmpty(Path directory) throws IOException {
+        try {
+            Files.deleteIfExists(directory);
+        } catch (DirectoryNotEmptyException _) {
+            // Trying is the only test that needs no permission to read the directory.
+        }
+    }
+}

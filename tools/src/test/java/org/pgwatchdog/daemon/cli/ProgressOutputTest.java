@@ -1,0 +1,36 @@
+package org.pgwatchdog.daemon.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.Reply;
+
+class ProgressOutputTest {
+    @Test
+    void printsEachTenthAndOtherwiseEveryHalfMinuteWhileTheBackupAdvances() {
+        StringWriter text = new StringWriter();
+        try (ProgressOutput output = new ProgressOutput(2, new PrintWriter(text))) {
+            output.show(null, Duration.ZERO);
+            output.show(copied(0), Duration.ofSeconds(1));
+            output.show(copied(50), Duration.ofSeconds(2));
+            output.show(copied(120), Duration.ofSeconds(3));
+            output.show(copied(130), Duration.ofSeconds(33));
+            output.show(copied(130), Duration.ofSeconds(99));
+            output.show(copied(1000), Duration.ofSeconds(100));
+        }
+
+        assertThat(text.toString().lines())
+                .containsExactly(
+                        "backend 2: copied 0 of 1000 MB (0%)",
+                        "backend 2: copied 120 of 1000 MB (12%)",
+                        "backend 2: copied 130 of 1000 MB (13%)",
+                        "backend 2: copied 1000 of 1000 MB (100%)");
+    }
+
+    private static Reply.Progress copied(long megabytes) {
+        return new Reply.Progress(megabytes << 20, 1000L << 20);
+    }
+}
