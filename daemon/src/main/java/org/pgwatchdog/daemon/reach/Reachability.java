@@ -12,6 +12,7 @@ import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.status.ReachReport;
 import org.pgwatchdog.daemon.wiring.AwsWiring;
+import org.pgwatchdog.vip.ArpProbe;
 import org.pgwatchdog.vip.aws.AwsReadings;
 import org.pgwatchdog.vip.aws.api.ApiFault;
 import org.pgwatchdog.vip.aws.api.ApiResult;
@@ -33,6 +34,7 @@ public final class Reachability implements AutoCloseable {
     private final OutsideWatch outside;
     private final VipWatch vip;
     private final DelegateIpWatch delegateIps;
+    private final DuplicateAddressWatch duplicates;
     private final Optional<ZoneWatch> zone;
     private final PeerVipReports peerReports;
 
@@ -44,6 +46,9 @@ public final class Reachability implements AutoCloseable {
         this.peerReports = node.peerReports();
         this.outside = new OutsideWatch(settings.partition(), node);
         this.delegateIps = new DelegateIpWatch(node);
+        this.duplicates =
+                new DuplicateAddressWatch(
+                        DuplicateAddressWatch.addressOf(settings), node, ArpProbe::repliers);
         List<VipEndpoint> endpoints = VipEndpoint.of(settings);
         this.vip =
                 new VipWatch(endpoints, settings.vip().checkInterval(), node, this::publicAddress);
@@ -64,6 +69,7 @@ public final class Reachability implements AutoCloseable {
         outside.start();
         vip.start();
         delegateIps.start();
+        duplicates.start();
         zone.ifPresent(ZoneWatch::start);
     }
 
@@ -84,7 +90,12 @@ public final class Reachability implements AutoCloseable {
                                 peer,
                                 new ReachReport.Peer(
                                         report.ok(), now.minus(report.since()), report.latency())));
-        return new ReachReport(vip.view(), zone.flatMap(ZoneWatch::view), outside.view(), peers);
+        return new ReachReport(
+                vip.view(),
+                zone.flatMap(ZoneWatch::view),
+                outside.view(),
+                peers,
+                duplicates.duplicates());
     }
 
     @Override
@@ -92,6 +103,7 @@ public final class Reachability implements AutoCloseable {
         outside.close();
         vip.close();
         delegateIps.close();
+        duplicates.close();
         zone.ifPresent(ZoneWatch::close);
         readings.close();
     }

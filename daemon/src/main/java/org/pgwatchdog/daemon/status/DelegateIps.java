@@ -62,4 +62,15 @@ public final class DelegateIps {
             return text.toLowerCase(Locale.ROOT);
         }
     }
+
+    /// The problem that machines with these MAC addresses answer ARP for the virtual IP besides the leader.
+    public static ClusterProblem duplicate(String address, List<String> macs) {
+        return new ClusterProblem(
+                "another machine also answers for the virtual IP "
+                        + address
+                        + " (MAC address "
+                        + String.join(", ", macs)
+                        + "), so clients may connect to the wrong machine",
+                "remove the address from that machine, or set delegate_ip to an unused address on all nodes");
+    }
 }

@@ -15,17 +15,29 @@ import org.pgwatchdog.daemon.json.JsonOut;
 /// @param zone empty unless `aws_az_check` is on and a first result exists
 /// @param outside empty without `np_targets`
 /// @param peers recent reports of peers about the virtual IP; without peers that cannot test it or do not report
+/// @param duplicates the MAC addresses of machines other than the leader that answer for the virtual IP
 public record ReachReport(
         Optional<Vip> vip,
         Optional<Zone> zone,
         Optional<Outside> outside,
-        Map<NodeId, Peer> peers) {
+        Map<NodeId, Peer> peers,
+        List<String> duplicates) {
     /// Nothing is monitored.
     public static final ReachReport NONE =
             new ReachReport(Optional.empty(), Optional.empty(), Optional.empty(), Map.of());
 
     public ReachReport {
         peers = Map.copyOf(peers);
+        duplicates = List.copyOf(duplicates);
+    }
+
+    /// A report without duplicates of the virtual IP.
+    public ReachReport(
+            Optional<Vip> vip,
+            Optional<Zone> zone,
+            Optional<Outside> outside,
+            Map<NodeId, Peer> peers) {
+        this(vip, zone, outside, peers, List.of());
     }
 
     /// A peer's report on whether it reaches pgpool through the virtual IP.

@@ -158,6 +158,7 @@ public record StatusDocument(
                 .put("lastError", vip.lastError())
                 .put("disagreement", disagreement.map(ClusterProblem::cause))
                 .put("disagreementRemedy", disagreement.map(ClusterProblem::remedy))
+                .put("duplicates", vip.reach().duplicates())
                 .put("reachable", vip.reach().vip().map(ReachReport.Vip::toJson))
                 .put("monitors", vip.monitors().stream().map(MonitorReport::toJson).toList())
                 .put("readiness", vip.readiness().stream().map(ReadinessReport::toJson).toList())

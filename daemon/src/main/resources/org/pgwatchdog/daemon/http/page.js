@@ -30,6 +30,7 @@ function problems(s) {
   const add = (level, what, more, since) => found.push({level, what, more, since});
   if (vip.lastError) add("bad", ["The address could not be moved here: ", word(vip.lastError)]);
   if (vip.disagreement) add("bad", ["The nodes have different addresses configured: ", word(vip.disagreement)], vip.disagreementRemedy);
+  if (vip.duplicates?.length) add("bad", ["Another machine also answers for the virtual IP: MAC address ", word(vip.duplicates.join(", "))], "Remove the address from that machine, or set delegate_ip to an unused address on all nodes.");
   if (vip.reachable && !vip.reachable.ok) add("bad", ["This node is not served through the address: ", word(vip.reachable.error)], null, vip.reachable.since);
   for (const n of s.nodes) {
     if (n.vipReachable && !n.vipReachable.ok && n.id !== s.local.id) add("bad", [`Node ${n.id} is not served through the address`], null, n.vipReachable.since);

@@ -164,6 +164,7 @@ final class StatusText {
         }
         reachable();
         vip.disagreementProblem().ifPresent(problem -> more("DIFFERS: " + text(problem), Tone.BAD));
+        vip.duplicateProblem().ifPresent(problem -> more("DUPLICATE: " + text(problem), Tone.BAD));
         if (vip.region() != null) {
             line("region", vip.region() + ", from " + orDash(vip.regionFrom()));
         }

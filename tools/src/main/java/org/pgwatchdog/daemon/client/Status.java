@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.daemon.status.DelegateIps;
 
 /// A daemon's status, as far as the tools use it. [org.pgwatchdog.daemon.status.StatusDocument] writes it and says what
 /// the members mean.
@@ -96,12 +97,14 @@ public record Status(
             @Nullable String lastError,
             @Nullable String disagreement,
             @Nullable String disagreementRemedy,
+            List<String> duplicates,
             @Nullable Reach reachable,
             List<Monitor> monitors,
             List<Readiness> readiness,
             @Nullable String region,
             @Nullable String regionFrom) {
         public Vip {
+            duplicates = requireNonNullElse(duplicates, List.of());
             monitors = requireNonNullElse(monitors, List.of());
             readiness = requireNonNullElse(readiness, List.of());
         }
@@ -109,6 +112,14 @@ public record Status(
         /// Whether all steps that raise the address have succeeded. It may be held before that.
         public boolean isRaised() {
             return "escalated".equals(phase);
+        }
+
+        /// Present if a machine other than the leader answers for the virtual IP.
+        public Optional<Problem> duplicateProblem() {
+            return Optional.ofNullable(address)
+                    .filter(_ -> !duplicates.isEmpty())
+                    .map(vip -> DelegateIps.duplicate(vip, duplicates))
+                    .map(problem -> new Problem("", problem.cause(), problem.remedy()));
         }
 
         /// Present if the nodes differ in `delegate_ip`.

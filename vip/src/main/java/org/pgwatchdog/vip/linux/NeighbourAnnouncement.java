@@ -42,7 +42,7 @@ public final class NeighbourAnnouncement {
 
     /// `struct sockaddr_ll`: family, protocol (network byte order), index, hardware type, packet
     /// type, address length, 8 bytes of address.
-    private static byte[] packetAddress(int index, int etherType) {
+    static byte[] packetAddress(int index, int etherType) {
         ByteBuffer out = NetlinkMessage.buffer(20);
         out.putShort((short) Libc.AF_PACKET);
         out.order(ByteOrder.BIG_ENDIAN).putShort((short) etherType);

@@ -2,8 +2,10 @@ package org.pgwatchdog.vip.linux;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Optional;
 
-/// Builds the Ethernet frames that announce an address to the neighbours. Pure.
+/// Builds the Ethernet frames that announce an address to the neighbors or probe for it, and reads the replies. Pure.
 final class NeighbourFrames {
     static final int ETHERTYPE_ARP = 0x0806;
     static final int ETHERTYPE_IPV6 = 0x86dd;
@@ -11,6 +13,11 @@ final class NeighbourFrames {
     static final int ARP_REPLY = 2;
 
     private static final int FRAME_BYTES_MIN = 60;
+    private static final int ARP_FRAME_BYTES = 42;
+
+    /// The EtherType of ARP, the types and lengths of Ethernet and IPv4 addresses, and the operation of a reply.
+    private static final byte[] REPLY_HEAD = {8, 6, 0, 1, 8, 0, 6, 4, 0, ARP_REPLY};
+
     private static final int ICMPV6_BYTES = 32;
 
     private NeighbourFrames() {}
@@ -18,9 +25,29 @@ final class NeighbourFrames {
     /// A gratuitous ARP packet: sender and target are the address itself (RFC 5227, 3; `arping -U`
     /// sends the request form, `arping -A` the reply form).
     static byte[] arp(int operation, byte[] mac, byte[] ipv4) {
-        byte[] everybody = broadcastMac();
+        return arp(operation, mac, ipv4, operation == ARP_REPLY ? mac : broadcastMac(), ipv4);
+    }
+
+    /// An ARP probe (RFC 5227, 2.1.1; `arping -D`). Its sender address is 0.0.0.0, so it claims no address.
+    static byte[] probe(byte[] mac, byte[] ipv4) {
+        return arp(ARP_REQUEST, mac, new byte[4], new byte[6], ipv4);
+    }
+
+    /// The sender's MAC address, if this Ethernet frame is an ARP reply for that IPv4 address.
+    static Optional<String> replier(byte[] frame, int length, byte[] ipv4) {
+        boolean matches =
+                length >= ARP_FRAME_BYTES
+                        && Arrays.equals(frame, 12, 22, REPLY_HEAD, 0, REPLY_HEAD.length)
+                        && Arrays.equals(frame, 28, 32, ipv4, 0, ipv4.length);
+        return matches
+                ? Optional.of(HexFormat.ofDelimiter(":").formatHex(frame, 22, 28))
+                : Optional.empty();
+    }
+
+    private static byte[] arp(
+            int operation, byte[] mac, byte[] sender, byte[] targetMac, byte[] target) {
         return ByteBuffer.allocate(FRAME_BYTES_MIN)
-                .put(everybody)
+                .put(broadcastMac())
                 .put(mac)
                 .putShort((short) ETHERTYPE_ARP)
                 .putShort((short) 1)
@@ -29,9 +56,9 @@ final class NeighbourFrames {
                 .put((byte) 4)
                 .putShort((short) operation)
                 .put(mac)
-                .put(ipv4)
-                .put(operation == ARP_REPLY ? mac : everybody)
-                .put(ipv4)
+                .put(sender)
+                .put(targetMac)
+                .put(target)
                 .array();
     }
 

@@ -11,7 +11,8 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 
-/// `delegate-ip`: all nodes that the running daemon knows have the same virtual IP.
+/// `delegate-ip`: all nodes that the running daemon knows have the same virtual IP, and the daemon has found no other
+/// machine that uses it.
 record DelegateIpCheck(WatchdogSettings settings, DaemonView daemon) {
     List<CheckFinding> look() {
         String here = settings.vip().delegateIp().orElse("");
@@ -36,6 +37,7 @@ record DelegateIpCheck(WatchdogSettings settings, DaemonView daemon) {
         }
         return known.get()
                 .disagreementProblem()
+                .or(known.get()::duplicateProblem)
                 .map(problem -> warn(problem.cause(), problem.remedy()))
                 .orElse(ok("the same on all nodes that answer"));
     }
