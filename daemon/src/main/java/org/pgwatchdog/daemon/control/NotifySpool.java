@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /// control socket.
 ///
 /// One thread creates the directory, reads it when files arrive, and removes it at the end. If another program such as
-/// `systemd-tmpfiles` removes the directory, the thread creates it again. Without the directory, hooks use the socket,
-/// so a failure here only causes a warning.
+/// `systemd-tmpfiles` removes the directory, the thread creates it again. If that fails, it logs a warning and keeps
+/// trying. It never creates the parent directory, which belongs to PostgreSQL, Pgpool-II or the service manager.
 public final class NotifySpool implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NotifySpool.class);
 
@@ -53,12 +53,18 @@ public final class NotifySpool implements AutoCloseable {
     /// How long closing the spool directory may take.
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
+    /// The pause before the next attempt to create the directory.
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
+
     private final Path path;
     private final Optional<String> group;
     private final ControlServer.Handler controlHandler;
     private final Thread thread;
     private final Set<String> taken = ConcurrentHashMap.newKeySet();
     private final RepeatLimit complaints = new RepeatLimit(1, COMPLAINT_PAUSE);
+
+    /// Whether the last attempt to create or read the directory has failed. Used only by the thread.
+    private boolean failing;
 
     /// Does not create the directory yet.
     ///
@@ -74,7 +80,7 @@ public final class NotifySpool implements AutoCloseable {
                         .name("notices")
                         .uncaughtExceptionHandler((_, fault) ->
                                 LOG.error(
-                                        "the spool directory for pgpool's hooks failed; each hook now starts a Java process",
+                                        "the spool directory for the hooks of Pgpool-II failed; each hook now starts a Java process",
                                         fault))
                         .unstarted(this::run);
     }
@@ -97,17 +103,25 @@ public final class NotifySpool implements AutoCloseable {
     private void run() {
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                serve();
+                try {
+                    serve();
+                } catch (IOException failed) {
+                    warn(failed);
+                    Thread.sleep(RETRY_PAUSE);
+                }
             }
         } catch (InterruptedException _) {
             LOG.debug("the spool directory is closed");
-        } catch (IOException failed) {
-            if (!Thread.currentThread().isInterrupted()) {
-                LOG.warn(
-                        "{}; each of pgpool's hooks now starts a Java process",
-                        failed.getMessage());
-            }
         }
+    }
+
+    private void warn(IOException failed) {
+        if (!failing && !Thread.currentThread().isInterrupted()) {
+            LOG.warn(
+                    "{}; until this is resolved, each hook of Pgpool-II starts a Java process",
+                    failed.getMessage());
+        }
+        failing = true;
     }
 
     /// Creates the directory and reads it until another program removes it or this thread is interrupted.
@@ -115,6 +129,10 @@ public final class NotifySpool implements AutoCloseable {
         try (SpoolDirectory spool = SpoolDirectory.create(path, group);
                 SpoolWatch arrivals = SpoolWatch.of(path)) {
             spool.write(PROCESS, ProcessHandle.current().pid() + "\n");
+            if (failing) {
+                LOG.info("the spool directory {} has been created", path);
+            }
+            failing = false;
             while (spool.isInPlace()) {
                 if (Thread.currentThread().isInterrupted()) {
                     return;
@@ -146,7 +164,7 @@ public final class NotifySpool implements AutoCloseable {
                 }
             } catch (FileSystemException stays) {
                 complain(
-                        "something in the way",
+                        "an entry cannot be processed",
                         printable(name) + ": " + stays.getClass().getSimpleName());
             }
         }
@@ -195,10 +213,10 @@ public final class NotifySpool implements AutoCloseable {
                 finish(spool, id, "0\n\n");
             }
         } catch (IllegalArgumentException bad) {
-            complain("a notice refused", printable(String.valueOf(bad.getMessage())));
+            complain("a notification was rejected", printable(String.valueOf(bad.getMessage())));
             finish(spool, id, "2\n" + line(bad.getMessage() + "; see --help"));
         } catch (IOException | RuntimeException failed) {
-            LOG.error("a notice in {} failed", path, failed);
+            LOG.error("a notification in {} failed", path, failed);
             finish(spool, id, "1\n" + line(failed.toString()));
         }
     }
@@ -210,9 +228,9 @@ public final class NotifySpool implements AutoCloseable {
                                 new IllegalArgumentException(
                                         "the values have more than "
                                                 + ControlLimits.REQUEST_LENGTH_MAX
-                                                + " characters in all"));
+                                                + " characters in total"));
         if (!text.endsWith("\n")) {
-            throw new IllegalArgumentException("the last line has no end");
+            throw new IllegalArgumentException("the last line is not terminated");
         }
         return Arrays.asList(text.substring(0, text.length() - 1).split("\n", -1));
     }
@@ -238,9 +256,9 @@ public final class NotifySpool implements AutoCloseable {
             spool.rename(id + ".writing", id + ".answer");
             spool.delete(id + ".taken");
         } catch (IOException failed) {
-            LOG.warn("cannot answer notice {} in {}: {}", id, path, failed.toString());
+            LOG.warn("cannot answer notification {} in {}: {}", id, path, failed.toString());
         } catch (ClosedDirectoryStreamException _) {
-            LOG.debug("the answer to notice {} comes after the end of {}", id, path);
+            LOG.debug("notification {} was answered after {} was closed", id, path);
         } finally {
             taken.remove(id);
         }
@@ -248,7 +266,7 @@ public final class NotifySpool implements AutoCloseable {
 
     private void removeGarbage(SpoolDirectory spool, String name) throws IOException {
         if (!name.equals(PROCESS) && spool.delete(name)) {
-            complain("no notice, removed", printable(name));
+            complain("removed a file that is not a notification", printable(name));
         }
     }
 
@@ -256,7 +274,7 @@ public final class NotifySpool implements AutoCloseable {
         OptionalLong heldBack = complaints.admit(kind);
         if (heldBack.isPresent()) {
             LOG.warn(
-                    "spool directory {}: {}: {}; {} more of this kind before",
+                    "spool directory {}: {}: {}; {} similar messages were suppressed",
                     path,
                     kind,
                     what,

@@ -66,7 +66,7 @@ final class SpoolDirectory implements AutoCloseable {
             }
         } catch (IOException failed) {
             throw new IOException(
-                    "cannot create the spool directory for pgpool's hooks "
+                    "cannot create the spool directory for the hooks of Pgpool-II at "
                             + path
                             + ": "
                             + failed

@@ -44,7 +44,7 @@ final class SpoolWatch implements AutoCloseable {
             }
         } catch (IOException refused) {
             LOG.info(
-                    "the spool directory for pgpool's hooks is read every {} ms, since it cannot be watched: {}",
+                    "the spool directory for the hooks of Pgpool-II is read every {} ms, because it cannot be watched: {}",
                     POLL.toMillis(),
                     refused.getMessage());
             return new SpoolWatch(Optional.empty());

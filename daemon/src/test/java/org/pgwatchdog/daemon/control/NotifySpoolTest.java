@@ -226,6 +226,22 @@ class NotifySpoolTest {
     }
 
     @Test
+    void directoryIsCreatedWhenItsParentIsBack() throws Exception {
+        Files.delete(path.resolve("daemon"));
+        Files.delete(path);
+        Files.delete(directory);
+        // Longer than the interval at which the removal is noticed.
+        await().during(Duration.ofSeconds(11))
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> Files.notExists(directory));
+
+        Files.createDirectory(directory);
+
+        await().atMost(Duration.ofSeconds(30)).until(() -> Files.exists(path.resolve("daemon")));
+        assertWorks();
+    }
+
+    @Test
     void whatAnEarlierDaemonLeftIsEmptied() throws IOException {
         box.close();
         Files.createDirectory(path);
