@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.cli;
 
+import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -11,7 +12,7 @@ import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.daemon.client.Status.Backend;
 import org.pgwatchdog.lifecheck.probe.GreetingProbe;
-import org.pgwatchdog.session.HostNames;
+import org.pgwatchdog.session.ServerAddresses;
 
 /// Whether the backends that the cluster has attached answer this host. One that has failed stays attached if no other
 /// could take its place, and only the leader knows of that.
@@ -21,7 +22,7 @@ import org.pgwatchdog.session.HostNames;
 record BackendAnswers(Map<Integer, Boolean> byId, Set<Integer> unresolved) {
     private static final Duration LIMIT = Duration.ofSeconds(1);
 
-    /// For all of them, because name servers that are down may take longer. Who is not done by then is not shown.
+    /// The limit for all backends together. A backend whose check has not ended by then has no result.
     private static final Duration ALL_MAX = Duration.ofSeconds(2);
 
     private enum Result {
@@ -69,13 +70,19 @@ record BackendAnswers(Map<Integer, Boolean> byId, Set<Integer> unresolved) {
     }
 
     private static Result ask(Backend backend) {
+        List<InetAddress> addresses;
         try {
-            var _ = HostNames.resolve(backend.host(), LIMIT);
+            addresses = ServerAddresses.resolve(backend.host(), backend.port(), LIMIT);
         } catch (UnknownHostException _) {
             return Result.UNRESOLVED;
         }
-        return new GreetingProbe(LIMIT).ask(backend.host(), backend.port()).answered()
-                ? Result.ANSWERED
-                : Result.SILENT;
+        var probe = new GreetingProbe(LIMIT);
+        List<Boolean> answered =
+                Task.each(
+                        "backend-address",
+                        addresses,
+                        addresses.size(),
+                        address -> probe.ask(address.getHostAddress(), backend.port()).answered());
+        return answered.contains(true) ? Result.ANSWERED : Result.SILENT;
     }
 }
