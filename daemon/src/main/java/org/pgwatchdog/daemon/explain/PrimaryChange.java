@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.model.HybridTime;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.json.JsonOut;
@@ -43,14 +44,14 @@ record PrimaryChange(PeerHistory node, HistoryEntry choice, List<HistoryEntry> e
                     HistoryEntry.BRIDGE,
                     HistoryEntry.TAKEOVER,
                     HistoryEntry.TAKEOVER_DONE,
-                    "REPLICATION",
-                    "PEER_LOST",
-                    "PRIMARY_FENCED",
-                    "FAILOVER_DECIDED",
-                    "FAILOVER_EXPIRED",
-                    "FAILOVER_STARTED",
-                    "FAILOVER_RESUMED",
-                    "FAILOVER_ENDED");
+                    HistoryEntry.REPLICATION,
+                    NoticeCode.PEER_LOST.name(),
+                    NoticeCode.PRIMARY_FENCED.name(),
+                    NoticeCode.FAILOVER_DECIDED.name(),
+                    NoticeCode.FAILOVER_EXPIRED.name(),
+                    NoticeCode.FAILOVER_STARTED.name(),
+                    NoticeCode.FAILOVER_RESUMED.name(),
+                    NoticeCode.FAILOVER_ENDED.name());
 
     /// How far the timeline extends before the first and after the last event of the promotion.
     private static final Duration MARGIN = Duration.ofSeconds(30);

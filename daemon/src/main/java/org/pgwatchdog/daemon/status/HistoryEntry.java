@@ -35,6 +35,9 @@ public record HistoryEntry(
     /// The code for a new leader that now holds the virtual IP.
     public static final String TAKEOVER_DONE = "TAKEOVER_DONE";
 
+    /// The code for an action on a PostgreSQL server with `manage_replication`.
+    public static final String REPLICATION = "REPLICATION";
+
     /// The code for a change of the primary that another node has carried out.
     static final String PRIMARY_CHANGE_SEEN = "PRIMARY_CHANGE_SEEN";
 
