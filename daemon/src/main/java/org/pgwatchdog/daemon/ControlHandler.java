@@ -108,7 +108,7 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
                                     PrimaryHistory.addTo(status, services.history().entries()))
                             .thenApply(ControlAnswer::of);
             case ControlRequest.Stop _ -> {
-                services.stop("an operator asked for it");
+                services.stop("requested by an operator");
                 yield CompletableFuture.completedFuture(ControlAnswer.done("stopping"));
             }
             case ControlRequest.Reload _ -> inBackground("reload", services::reload);
@@ -201,7 +201,7 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
         if (!services.offer(event.apply(client))) {
             waiting.remove(client);
             return CompletableFuture.completedFuture(
-                    ControlAnswer.failed("the node is ending or overloaded"));
+                    ControlAnswer.failed("the node is shutting down or overloaded"));
         }
         return within(limit, answer, "see pgwatchdog status and events")
                 .whenComplete((_, _) -> waiting.remove(client));
@@ -213,12 +213,15 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
             return CompletableFuture.completedFuture(
                     ControlAnswer.failed(
                             NOTICES_WAITING_MAX
-                                    + " reports of pgpool are waiting already; see pgwatchdog events"));
+                                    + " notifications from Pgpool-II are already waiting; see pgwatchdog events"));
         }
         // A copy, because the time-out must not complete the original.
         CompletableFuture<ControlAnswer> answer =
                 services.notice(notice).thenApply(Function.identity()).toCompletableFuture();
-        return within(ControlLimits.NOTICE_TIMEOUT, answer, "it continues, see pgwatchdog events")
+        return within(
+                        ControlLimits.NOTICE_TIMEOUT,
+                        answer,
+                        "the operation continues; see pgwatchdog events")
                 .whenComplete((_, _) -> noticesWaiting.decrementAndGet());
     }
 
@@ -264,7 +267,7 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
                             COMMANDS_MAX
                                     + " earlier "
                                     + command
-                                    + " requests have not ended; a file system of this host may hang"));
+                                    + " requests are still running; a file system on this host may be unresponsive"));
         }
         return answer;
     }

@@ -130,7 +130,7 @@ final class EscalationRunner implements Driver.Vip {
     /// Gets ready for a raising that may be wanted soon, beside the caller; the core, which has not asked, is
     /// not told.
     void warmUp() {
-        prepare(outcome -> LOG.debug("the virtual IP in case of a takeover: {}", outcome));
+        prepare(outcome -> LOG.debug("prepared the virtual IP for a takeover: {}", outcome));
     }
 
     private void prepare(Consumer<String> ended) {
@@ -140,7 +140,7 @@ final class EscalationRunner implements Driver.Vip {
                     ended.accept(problems.isEmpty() ? "ready" : String.join("; ", problems));
                 };
         if (!Task.tryRun("vip-preparation", PREPARATIONS_MAX, preparing)) {
-            ended.accept(PREPARATIONS_MAX + " earlier preparations have not ended");
+            ended.accept(PREPARATIONS_MAX + " earlier preparations are still running");
         }
     }
 
@@ -316,7 +316,7 @@ final class EscalationRunner implements Driver.Vip {
         synchronized (this) {
             closed = true;
             if (next != null && next.kind().isAside()) {
-                next.ended().accept(new VipOutcome.Failed("the node is ending"));
+                next.ended().accept(new VipOutcome.Failed("the node is shutting down"));
             }
             next = null;
             last = worker;
@@ -325,7 +325,7 @@ final class EscalationRunner implements Driver.Vip {
             }
         }
         if (last != null && last.outlasts(releaseLimit)) {
-            LOG.warn("an escalation command does not end");
+            LOG.warn("an escalation command has not finished in time");
         }
         if (mayBeUp) {
             VipOutcome outcome = drop(releaseLimit);
@@ -384,7 +384,7 @@ final class EscalationRunner implements Driver.Vip {
                 case DROP_STRAY -> outcomeOf(vip().cleanUp(limit));
             };
         } catch (RuntimeException fault) { // The core waits for an outcome, whatever happens here.
-            LOG.error("{} of the virtual IP broke", order.kind(), fault);
+            LOG.error("{} of the virtual IP failed with an internal error", order.kind(), fault);
             return new VipOutcome.Failed(fault.toString());
         }
     }

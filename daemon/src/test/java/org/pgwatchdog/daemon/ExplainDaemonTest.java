@@ -52,9 +52,9 @@ class ExplainDaemonTest {
             assertThat(linesOf(story, 0)).isPositive();
             assertThat(linesOf(story, 1)).isPositive();
             assertThat(answer.text())
-                    .contains("Who knew what")
+                    .contains("What each node observed")
                     .contains("TAKEOVER_DONE")
-                    .doesNotContain("Not heard");
+                    .doesNotContain("Nodes that did not answer");
         }
         assertThat(ask(0, new ControlRequest.Explain(1, true)).text()).contains("node 0 -> node 1");
     }
@@ -68,7 +68,7 @@ class ExplainDaemonTest {
         assertThat(zero.await()).isZero();
         await().atMost(LIMIT).until(() -> holds(1));
         ControlAnswer without = ask(1, LAST);
-        assertThat(without.text()).contains("Not heard:").contains("not connected");
+        assertThat(without.text()).contains("Nodes that did not answer:").contains("not connected");
         assertThat(linesOf(without.data().getAsJsonObject(), 0)).isZero();
 
         started(0);

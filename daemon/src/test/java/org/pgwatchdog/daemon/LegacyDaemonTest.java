@@ -124,7 +124,7 @@ class LegacyDaemonTest {
                 .contains("TAKEOVER_DONE")
                 .contains("Votes:")
                 .doesNotContain("consent")
-                .contains("Not heard:")
+                .contains("Nodes that did not answer:")
                 .contains("do not ask each other");
 
         nodes.start(old);

@@ -102,7 +102,7 @@ class NetworkPartitionTargetsIT implements ClusterScenario {
 
         dropVip(blind);
         awaitReachable(blind, false);
-        awaitLog(blind, "not reachable from here, though node " + leader.id() + " leads");
+        awaitLog(blind, "not reachable from here, although node " + leader.id() + " is the leader");
         awaitReachable(standbys.getLast(), true);
         assertThat(cluster.leader()).isEqualTo(leader);
 

@@ -52,7 +52,7 @@ class StatusPageIT extends OwnClusterScenario {
                     browser,
                     "#takeovers details[open]",
                     "Node " + leader.id() + " \u2192 node " + next.id());
-            awaitText(browser, "#takeovers .lanes .gap", "without the address for");
+            awaitText(browser, "#takeovers .lanes .gap", "no virtual IP for");
         }
     }
 

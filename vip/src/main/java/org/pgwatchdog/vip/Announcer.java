@@ -39,7 +39,7 @@ final class Announcer {
     String announce(Link link) {
         if (!link.hasNeighbours()) {
             stop();
-            return link.name() + " has no neighbours to tell";
+            return link.name() + " needs no announcement";
         }
         repeat(link);
         String obstacle = obstacle(link);

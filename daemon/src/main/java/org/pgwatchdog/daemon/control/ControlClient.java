@@ -39,8 +39,8 @@ public final class ControlClient implements AutoCloseable {
                             + socket
                             + " ("
                             + cause.getMessage()
-                            + "); start it (systemctl start pgwatchdog, or pgwatchdog run), or if it"
-                            + " runs, try as root or as its user",
+                            + "); start it (systemctl start pgwatchdog, or pgwatchdog run), or, if it"
+                            + " is running, run this command as root or as the daemon's user",
                     cause);
         }
     }
@@ -101,8 +101,8 @@ public final class ControlClient implements AutoCloseable {
     public ControlAnswer answer(Duration limit) throws IOException {
         String line =
                 line(limit)
-                        .orElseThrow(
-                                () -> new IOException("the daemon closed " + socket + " unasked"));
+                        .orElseThrow(() ->
+                                new IOException("the daemon closed " + socket + " unexpectedly"));
         try {
             return ControlAnswer.parse(line);
         } catch (IllegalArgumentException bad) {

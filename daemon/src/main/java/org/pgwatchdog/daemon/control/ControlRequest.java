@@ -58,7 +58,9 @@ public sealed interface ControlRequest {
         public Explain {
             if (number < 1) {
                 throw new IllegalArgumentException(
-                        "takeover " + number + ": the last one is 1, the one before it 2");
+                        "takeover "
+                                + number
+                                + " is out of range: the latest takeover has the number 1");
             }
         }
     }
@@ -192,7 +194,7 @@ public sealed interface ControlRequest {
         Duration limit = Duration.ofMillis(json.wholeLong("limitMs"));
         if (limit.isNegative() || limit.compareTo(ControlLimits.DOCTOR_MAX) > 0) {
             throw new IllegalArgumentException(
-                    "an examination takes no " + limit.toMillis() + " ms");
+                    "the time limit of " + limit.toMillis() + " ms for doctor is out of range");
         }
         return new Doctor(json.texts("files"), json.flag("fix"), limit);
     }

@@ -185,10 +185,10 @@ public final class ControlServer implements AutoCloseable {
                 finish(
                         context.channel(),
                         ControlAnswer.failed(
-                                "pgwatchdog runs, but serves "
+                                "pgwatchdog is running, but is serving "
                                         + CONNECTIONS_MAX
-                                        + " other commands at the moment; try again, and end what"
-                                        + " follows the events (pgwatchdog events --follow)"));
+                                        + " other commands at the moment; try again, and stop any"
+                                        + " pgwatchdog events --follow that is not needed"));
                 return;
             }
             var _ =

@@ -105,7 +105,7 @@ public final class NotifyArguments {
                                         "the configuration "
                                                 + read
                                                 + " does not say where the daemon listens; run pgwatchdog"
-                                                + " check-config, or give --socket PATH"));
+                                                + " check-config, or specify --socket PATH"));
         return ControlSocketPath.of(place.directory(), place.wdPort());
     }
 
@@ -121,7 +121,7 @@ public final class NotifyArguments {
             } else if (name.equals("-f") || name.equals("--file")) {
                 files.add(Path.of(equals < 0 ? next(name, words) : word.substring(equals + 1)));
             } else if (word.startsWith("-") || event.isPresent()) {
-                throw new IllegalArgumentException("'" + word + "' is not known");
+                throw new IllegalArgumentException("'" + word + "' is not a known argument");
             } else {
                 event = HookEvent.of(word);
                 if (event.isEmpty()) {
@@ -155,7 +155,7 @@ public final class NotifyArguments {
         try {
             return text.isEmpty() ? absent : Integer.parseInt(text);
         } catch (NumberFormatException _) {
-            throw new IllegalArgumentException(option + " '" + text + "' is no number");
+            throw new IllegalArgumentException(option + " '" + text + "' is not a number");
         }
     }
 }

@@ -74,10 +74,10 @@ public final class TakeoverReport implements HistoryProvider {
             now = cluster.get().get(GATHER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException unanswered) {
             return ControlAnswer.failed(
-                    "the core does not answer; see pgwatchdog events for what this node knows");
+                    "the core does not answer; see pgwatchdog events for the events of this node");
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            return ControlAnswer.failed("the node is ending");
+            return ControlAnswer.failed("the node is shutting down");
         }
         if (request.primary()) {
             return explainPrimary(now);
@@ -86,7 +86,7 @@ public final class TakeoverReport implements HistoryProvider {
         List<ClusterTakeover> takeovers = ClusterTakeover.in(told);
         if (takeovers.isEmpty()) {
             return ControlAnswer.failed(
-                    "no node has noted a takeover; not heard: "
+                    "no node has recorded a takeover; nodes that did not answer: "
                             + told.missing().stream().map(PeerHistory.Missing::id).toList());
         }
         return request.list() ? list(takeovers) : explain(now, told, takeovers, request.number());
@@ -180,7 +180,7 @@ public final class TakeoverReport implements HistoryProvider {
             if (node.kind() == NodeSnapshot.Kind.NATIVE) {
                 missing.add(
                         new PeerHistory.Missing(
-                                id, node.name(), "a native, which keeps no history to ask for"));
+                                id, node.name(), "the built-in watchdog keeps no event history"));
             } else {
                 asked.add(ask(node, question));
                 askedNodes.add(node);
@@ -224,7 +224,7 @@ public final class TakeoverReport implements HistoryProvider {
     private static String reasonOf(CompletionException failed) {
         return switch (failed.getCause()) {
             case IOException known -> String.valueOf(known.getMessage());
-            case TimeoutException _ -> "no answer in time";
+            case TimeoutException _ -> "the request timed out";
             case IllegalArgumentException unreadable ->
                     "its answer is unreadable: " + unreadable.getMessage();
             case null, default -> String.valueOf(failed.getCause());

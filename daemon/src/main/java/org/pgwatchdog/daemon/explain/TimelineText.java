@@ -42,7 +42,7 @@ final class TimelineText {
                             .formatted(
                                     index + 1,
                                     MOMENT.format(measured.startedAt().atZone(zone)),
-                                    takeover.from().map(old -> "node " + old).orElse("nobody"),
+                                    takeover.from().map(old -> "node " + old).orElse("no leader"),
                                     takeover.to(),
                                     termOf(takeover),
                                     seconds(total(measured)),
@@ -74,7 +74,7 @@ final class TimelineText {
                         + termOf(takeover));
         line("Reason:    " + takeover.reason());
         line(
-                "Began:     %s on the clock of node %d, where this was asked"
+                "Began:     %s on the clock of node %d (this node)"
                         .formatted(MOMENT.format(timeline.began().atZone(zone)), histories.here()));
     }
 
@@ -82,33 +82,35 @@ final class TimelineText {
         ClusterTakeover.View main = timeline.takeover().main();
         Takeover measured = main.takeover();
         gap();
-        line("What each phase cost, as node " + main.node() + " measured it:");
+        line("Duration of each phase, measured by node " + main.node() + ":");
         line(
                 "  detect   "
                         + seconds(measured.detect())
-                        + "  from the first sign of trouble until the old leader was given up");
+                        + "  from the first sign of failure until the old leader was considered gone");
         line("  elect    " + seconds(measured.elect()) + "  until the new leader was known");
         line(
                 measured.acquire()
                         .map(time ->
-                                "  acquire  " + seconds(time) + "  until the virtual IP was up")
+                                "  acquire  "
+                                        + seconds(time)
+                                        + "  until the virtual IP was assigned")
                         .orElse(
-                                "  acquire  not known: the new leader has not said that the VIP"
-                                        + " is up"));
-        line("  in all   " + seconds(total(measured)));
+                                "  acquire  unknown: the new leader has not reported that the virtual IP"
+                                        + " is assigned"));
+        line("  total    " + seconds(total(measured)));
     }
 
     private void knowledge() {
         gap();
-        line("Who knew what, in seconds since the beginning:");
+        line("What each node observed, in seconds since the beginning:");
         int width =
                 histories.witnesses().stream()
                         .mapToInt(peerHistory -> peerHistory.label().length())
                         .max()
                         .orElse(0);
         String row = "  %-" + Math.max(width, 4) + "s %10s %10s  %s";
-        line(row.formatted("node", "gave up", "knew", "because"));
-        line(row.formatted("", "the old", "the new", ""));
+        line(row.formatted("node", "old leader", "new leader", "reason"));
+        line(row.formatted("", "gone", "known", ""));
         for (PeerHistory peerHistory : histories.witnesses()) {
             Optional<Takeover> view =
                     timeline.takeover()
@@ -122,7 +124,7 @@ final class TimelineText {
                                     .orElse("-"),
                             view.map(one -> since(peerHistory, one.electedAt())).orElse("-"),
                             view.map(Takeover::reason)
-                                    .orElse("it has noted no new leader at that time")));
+                                    .orElse("this node recorded no new leader at that time")));
         }
     }
 
@@ -133,8 +135,8 @@ final class TimelineText {
         if (votes.isEmpty()) {
             line(
                     histories.alone()
-                            ? "Votes: none was noted here (each node notes the votes it gave or got)"
-                            : "Votes: none was noted (natives count silence as consent)");
+                            ? "Votes: none recorded on this node (each node records only the votes that it cast or received)"
+                            : "Votes: none recorded (the built-in watchdog treats a missing reply as consent)");
             return;
         }
         line("Votes:");
@@ -151,7 +153,7 @@ final class TimelineText {
 
     private void lines() {
         gap();
-        line("Timeline, causes before effects:");
+        line("Timeline, in causal order:");
         line("     seconds  phase   node");
         for (MergedTimeline.Line one : timeline.lines()) {
             line(
@@ -165,24 +167,24 @@ final class TimelineText {
                                     one.fact().text()));
         }
         if (timeline.leftOut() > 0) {
-            line("  " + timeline.leftOut() + " more facts are left out; see pgwatchdog events");
+            line("  " + timeline.leftOut() + " more events are omitted; see pgwatchdog events");
         }
     }
 
     private void sources() {
         gap();
-        line("Told by:");
+        line("Nodes that answered:");
         for (PeerHistory peerHistory : histories.witnesses()) {
             line(
                     "  "
                             + peerHistory.label()
                             + ": "
                             + peerHistory.facts().size()
-                            + " facts"
+                            + " events"
                             + clockOf(peerHistory));
         }
         if (!histories.missing().isEmpty()) {
-            line("Not heard:");
+            line("Nodes that did not answer:");
         }
         for (PeerHistory.Missing missing : histories.missing()) {
             line("  " + histories.label(missing.id()) + ": " + missing.why());
@@ -191,7 +193,7 @@ final class TimelineText {
 
     private String clockOf(PeerHistory peerHistory) {
         if (peerHistory.id() == histories.here()) {
-            return ", asked here";
+            return ", this node";
         }
         String within = " (within " + seconds(peerHistory.unsure()).strip() + ")";
         return peerHistory.isClockOff()
@@ -199,8 +201,8 @@ final class TimelineText {
                         + seconds(peerHistory.ahead().abs()).strip()
                         + (peerHistory.ahead().isNegative() ? " behind" : " ahead")
                         + within
-                        + "; corrected above"
-                : ", its clock is right" + within;
+                        + "; the times above are corrected"
+                : ", its clock agrees" + within;
     }
 
     private String since(PeerHistory peerHistory, Instant at) {

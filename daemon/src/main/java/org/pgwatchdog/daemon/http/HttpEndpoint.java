@@ -148,7 +148,7 @@ public final class HttpEndpoint implements AutoCloseable {
             return;
         }
         LOG.warn(
-                "more than {} HTTP connections at a time: those that ask for nothing are closed. local={} closed={}",
+                "more than {} HTTP connections at a time: idle connections are closed. local={} closed={}",
                 CONNECTIONS_MAX,
                 closed.localAddress(),
                 closed.remoteAddress());
@@ -206,7 +206,7 @@ public final class HttpEndpoint implements AutoCloseable {
                         context,
                         HttpAnswer.text(
                                 421,
-                                "on this host, ask for localhost or an address; a proxy before it must send"
+                                "use localhost or an IP address as the host name; a reverse proxy must also send"
                                         + " such a Host header"),
                         head);
             } else {
@@ -237,7 +237,7 @@ public final class HttpEndpoint implements AutoCloseable {
             }
             HttpPage page = pages.getOrDefault(path, pages.get(ANY_PATH));
             if (page == null) {
-                respond(context, HttpAnswer.text(404, "there is no " + path), head);
+                respond(context, HttpAnswer.text(404, "not found: " + path), head);
                 return;
             }
             page.answer(accept)

@@ -65,7 +65,9 @@ public final class LeaderPort implements AutoCloseable {
         } catch (IOException taken) {
             if (!complained) {
                 complained = true;
-                LOG.warn("load balancers do not find this leader: {}", taken.getMessage());
+                LOG.warn(
+                        "load balancers cannot detect that this node is the leader: {}",
+                        taken.getMessage());
             }
             return false;
         }

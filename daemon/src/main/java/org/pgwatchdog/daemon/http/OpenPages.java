@@ -82,7 +82,7 @@ final class OpenPages {
                             if (failure == null) {
                                 tell(moment.stable(), "data: " + moment.text());
                             } else {
-                                LOG.debug("open pages are told nothing", failure);
+                                LOG.debug("the open status pages could not be updated", failure);
                                 tell("", "event: trouble\ndata: the core does not answer");
                             }
                         },

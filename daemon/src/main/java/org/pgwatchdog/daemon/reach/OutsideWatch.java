@@ -82,7 +82,7 @@ final class OutsideWatch implements AutoCloseable {
                     .tell(
                             "OUTSIDE_LOST",
                             NoticeLevel.WARN,
-                            detail + "; nothing is done about it: np_action = 'warn'");
+                            detail + "; no action is taken because np_action = 'warn'");
         }
     }
 

@@ -68,15 +68,15 @@ final class PeersViews {
                             "PEER_VIP_UNREACHABLE",
                             NoticeLevel.WARN,
                             peer
-                                    + " has not reached a pgpool through the virtual IP for "
+                                    + " has not reached Pgpool-II through the virtual IP for "
                                     + report.since().toSeconds()
-                                    + " s, though this node holds it; see pgwatchdog status there for"
+                                    + " s, although this node holds the address; see pgwatchdog status on that node for"
                                     + " the cause, and check the route and the firewalls");
             case REACHED ->
                     notices.tell(
                             "PEER_VIP_REACHABLE",
                             NoticeLevel.INFO,
-                            peer + " reaches a pgpool through the virtual IP again");
+                            peer + " can reach Pgpool-II through the virtual IP again");
         }
     }
 }

@@ -60,12 +60,12 @@ final class StrayAddress {
                 .tell(
                         "VIP_STRAY",
                         outcome.succeeded() ? NoticeLevel.WARN : NoticeLevel.ERROR,
-                        "the virtual IP was on this host, though "
+                        "the virtual IP was on this host, although "
                                 + leader
-                                + " leads: "
+                                + " is the leader: "
                                 + outcome.detail()
-                                + "; find out who has put it there: a person, or the network"
-                                + " configuration of this host. To hold it by hand, run pgwatchdog"
-                                + " pause before");
+                                + "; find out what assigned it: an administrator, or the network"
+                                + " configuration of this host. To assign it manually, run pgwatchdog"
+                                + " pause first");
     }
 }

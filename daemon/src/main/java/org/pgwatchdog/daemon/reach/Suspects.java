@@ -43,7 +43,7 @@ public final class Suspects {
                 cluster.get()
                         .thenAccept(now -> judge(change, now))
                         .exceptionally(fault -> {
-                            LOG.debug("a suspicion was not told: {}", change, fault);
+                            LOG.debug("a suspicion could not be reported: {}", change, fault);
                             return null;
                         });
     }
@@ -79,7 +79,7 @@ public final class Suspects {
                 NoticeLevel.INFO,
                 String.format(
                         Locale.ROOT,
-                        "%s is suspected: no heartbeat for %.2f s, which is unusual for it; it counts as dead only after the deadtime",
+                        "%s is suspected: no heartbeat for %.2f s, which is unusually long; the node is considered dead only after the deadtime",
                         PeersViews.nameOf(peer, now),
                         change.silence().toNanos() / 1e9));
         if (now.leader().filter(peer::equals).isPresent() && mayComeNext(now)) {

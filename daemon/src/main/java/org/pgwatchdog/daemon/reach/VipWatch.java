@@ -227,8 +227,8 @@ final class VipWatch implements AutoCloseable {
                                     NoticeLevel.INFO,
                                     String.format(
                                             Locale.ROOT,
-                                            "the virtual IP is reachable from here again: a pool"
-                                                    + " answers by %s in %.1f ms",
+                                            "the virtual IP is reachable from here again: Pgpool-II"
+                                                    + " responds at %s in %.1f ms",
                                             by,
                                             took.toNanos() / 1e6));
             case VipSight.Missed(String why) ->
@@ -236,8 +236,9 @@ final class VipWatch implements AutoCloseable {
                             .tell(
                                     "VIP_UNREACHABLE",
                                     NoticeLevel.WARN,
-                                    "the virtual IP is not reachable from here, though "
-                                            + leader.map(one -> "node " + one.id() + " leads")
+                                    "the virtual IP is not reachable from here, although "
+                                            + leader.map(one ->
+                                                            "node " + one.id() + " is the leader")
                                                     .orElse("there is a leader")
                                             + ": "
                                             + why);

@@ -39,7 +39,7 @@ public final class DelegateIps {
         return Optional.of(
                 new ClusterProblem(
                         "delegate_ip is not the same on all nodes: " + named,
-                        "correct the pgpool.conf that is wrong and restart the watchdog there"));
+                        "correct the wrong configuration file and restart the watchdog on that node"));
     }
 
     private static String nodes(List<NodeSnapshot> nodes) {

@@ -114,9 +114,7 @@ public final class LastDay {
             return;
         }
         String text =
-                who.equals(NOBODY)
-                        ? "no node had the address, as far as this node saw"
-                        : fact.text();
+                who.equals(NOBODY) ? "this node saw no node that held the virtual IP" : fact.text();
         outages.add(
                 new JsonOut()
                         .put("who", who)

@@ -69,7 +69,7 @@ public final class NoticeLog {
         String line =
                 heldBack.getAsLong() == 0
                         ? text
-                        : text + " (" + heldBack.getAsLong() + " repeats were held back)";
+                        : text + " (" + heldBack.getAsLong() + " repetitions were suppressed)";
         if (level != NoticeLevel.DEBUG) {
             history.add(code, level, line);
         }

@@ -44,13 +44,13 @@ final class ReleaseTroubles {
                 ? Optional.empty()
                 : Optional.of(
                         new ClusterProblem(
-                                "the native watchdog of node "
+                                "the built-in watchdog of node "
                                         + newer
-                                        + " ends this pgpool, which is of "
+                                        + " terminates this Pgpool-II, which runs "
                                         + (node.version().isEmpty()
                                                 ? "an earlier release"
                                                 : node.version()),
-                                "run pgwatchdog beside one of them until all pools are upgraded"
+                                "use pgwatchdog on one of these nodes until Pgpool-II is upgraded on all nodes"
                                         + " (docs/upgrade.md)"));
     }
 
@@ -58,11 +58,11 @@ final class ReleaseTroubles {
         return DEAF.matcher(node.version()).matches()
                 ? Optional.of(
                         new ClusterProblem(
-                                "the native watchdog of "
+                                "the built-in watchdog of "
                                         + node.version()
-                                        + " receives no heartbeats from other hosts, so it does not notice a"
-                                        + " silent node",
-                                "run pgwatchdog beside this pgpool, or upgrade it to 4.6.3"))
+                                        + " receives no heartbeats from other hosts, so it does not detect a"
+                                        + " node that stops responding",
+                                "use pgwatchdog on this node, or upgrade Pgpool-II to 4.6.3"))
                 : Optional.empty();
     }
 

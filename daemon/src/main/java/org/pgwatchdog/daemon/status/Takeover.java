@@ -94,7 +94,7 @@ public record Takeover(
     private static Duration phase(long micros) {
         Duration time = Duration.ofNanos(TimeUnit.MICROSECONDS.toNanos(micros));
         if (time.isNegative() || time.compareTo(PHASE_MAX) > 0) {
-            throw new IllegalArgumentException("no phase lasts " + time);
+            throw new IllegalArgumentException("the duration of a phase is out of range: " + time);
         }
         return time;
     }

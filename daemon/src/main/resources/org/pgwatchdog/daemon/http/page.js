@@ -20,7 +20,7 @@ function bytes(n) {
 }
 
 const LEADER = 4, STANDBY = 7, LOST = 8, SHUTDOWN = 10;
-const STATES = {0: "not seen yet", 1: "is starting", 2: "is joining", 3: "is starting", 5: "votes", 6: "stands for leader", 7: "stands by", 8: "lost", 9: "has no network", 10: "is stopped", 11: "is joining", 12: "is shut out"};
+const STATES = {0: "not seen yet", 1: "is starting", 2: "is joining", 3: "is starting", 5: "is voting", 6: "is a candidate", 7: "standby", 8: "lost", 9: "has no network", 10: "is stopped", 11: "is joining", 12: "is isolated"};
 const isGone = node => [0, LOST, SHUTDOWN].includes(node.code);
 const isLeading = node => node.code === LEADER;
 const isServing = node => node.role === "active" && node.pgpoolUp !== false;
@@ -28,26 +28,26 @@ const isServing = node => node.role === "active" && node.pgpoolUp !== false;
 function problems(s) {
   const found = [], vip = s.vip;
   const add = (level, what, more, since) => found.push({level, what, more, since});
-  if (vip.lastError) add("bad", ["The address could not be moved here: ", word(vip.lastError)]);
-  if (vip.disagreement) add("bad", ["The nodes have different addresses configured: ", word(vip.disagreement)], vip.disagreementRemedy);
+  if (vip.lastError) add("bad", ["The virtual IP could not be assigned to this node: ", word(vip.lastError)]);
+  if (vip.disagreement) add("bad", ["The nodes have different values of delegate_ip: ", word(vip.disagreement)], vip.disagreementRemedy);
   if (vip.duplicates?.length) add("bad", ["Another machine also answers for the virtual IP: MAC address ", word(vip.duplicates.join(", "))], "Remove the address from that machine, or set delegate_ip to an unused address on all nodes.");
-  if (vip.reachable && !vip.reachable.ok) add("bad", ["This node is not served through the address: ", word(vip.reachable.error)], null, vip.reachable.since);
+  if (vip.reachable && !vip.reachable.ok) add("bad", ["This node cannot reach Pgpool-II through the virtual IP: ", word(vip.reachable.error)], null, vip.reachable.since);
   for (const n of s.nodes) {
-    if (n.vipReachable && !n.vipReachable.ok && n.id !== s.local.id) add("bad", [`Node ${n.id} is not served through the address`], null, n.vipReachable.since);
-    if (n.pgpoolUp === false) add("bad", [`pgpool on node ${n.id} is down`]);
+    if (n.vipReachable && !n.vipReachable.ok && n.id !== s.local.id) add("bad", [`Node ${n.id} cannot reach Pgpool-II through the virtual IP`], null, n.vipReachable.since);
+    if (n.pgpoolUp === false) add("bad", [`Pgpool-II on node ${n.id} is down`]);
     if (n.code === LOST) add("warn", [`Node ${n.id} is lost`, n.lostReason ? `: ${n.lostReason.toLowerCase()}` : ""], null, Date.parse(s.at) - n.inStateMs);
-    if (n.suspicion?.suspected) add("warn", [`Node ${n.id} is silent, which is unusual for it`]);
+    if (n.suspicion?.suspected) add("warn", [`The heartbeats of node ${n.id} are unusually late`]);
   }
   for (const m of vip.monitors ?? []) {
     if (m.state !== "ok") add(m.code >= 100 ? "warn" : "bad", [word(m.name), `, ${m.state}: `, word(m.detail)], m.remedy && !m.detail.endsWith(m.remedy) ? m.remedy : null, m.since);
   }
   for (const r of vip.readiness ?? []) {
-    for (const p of r.problems) add("bad", ["This node could not take the address (", word(r.method), "): ", word(p.cause)], p.remedy, r.since);
+    for (const p of r.problems) add("bad", ["This node could not assign the virtual IP (", word(r.method), "): ", word(p.cause)], p.remedy, r.since);
   }
   if (s.zone?.code) add("warn", ["Availability zone ", word(s.zone.name ?? "of this node"), " is ", word(s.zone.state), s.zone.messages.length ? ": " : "", word(s.zone.messages.join("; ")), " ", word(s.zone.error ?? "")], s.zone.remedy, s.zone.since);
-  if (s.outside && !s.outside.reached) add("bad", ["This node is cut off from the outside: ", word(s.outside.detail)], null, s.outside.since);
+  if (s.outside && !s.outside.reached) add("bad", ["This node cannot reach any of its np_targets: ", word(s.outside.detail)], null, s.outside.since);
   for (const b of s.backends) {
-    if (b.status === "down" || b.status === "quarantine") add(b.role === "primary" ? "bad" : "warn", [`PostgreSQL ${b.id} is ${b.status === "down" ? "down" : "kept from this node's clients (quarantine)"}`]);
+    if (b.status === "down" || b.status === "quarantine") add(b.role === "primary" ? "bad" : "warn", [`PostgreSQL ${b.id} is ${b.status === "down" ? "down" : "in quarantine on this node"}`]);
     if (b.replication?.trouble) add("warn", [`PostgreSQL ${b.id}: `, word(b.replication.trouble.cause)], b.replication.trouble.remedy);
   }
   if (s.noPrimary) add("bad", ["There is no primary: ", word(s.noPrimary)]);
@@ -56,7 +56,7 @@ function problems(s) {
     const listed = s.backends.find(b => b.id === w.backend)?.replication?.trouble;
     if (listed?.code !== w.code || listed.cause !== w.cause) add("warn", [`PostgreSQL ${w.backend}: `, word(w.cause)], w.remedy);
   }
-  if (s.paused) add("warn", ["Paused: no elections, and the address does not move"], "pgwatchdog resume");
+  if (s.paused) add("warn", ["The cluster is paused: there are no elections, and the virtual IP does not move"], "pgwatchdog resume");
   if (s.maintenance) add("warn", ["Maintenance mode: PostgreSQL is neither failed over nor fenced"], "pgwatchdog maintenance off");
   return found;
 }
@@ -69,16 +69,16 @@ function verdict(s, found) {
   const words = s.nodes.filter(n => n.vipReachable && n.id !== leader?.id);
   const bad = (why, more) => ({level: "bad", head: `Clients are not served: ${why}`, more});
   if (!leader) {
-    return bad("no node leads", alive < s.quorum.required ? `${count}, ${s.quorum.required} are needed to elect a leader.` : `${count}. They are electing a leader.`);
+    return bad("there is no leader", alive < s.quorum.required ? `${count}, but ${s.quorum.required} are needed to elect a leader.` : `${count}. They are electing a leader.`);
   }
-  if (s.quorum.code < 0) return bad(`node ${leader.id} leads without a quorum`, `${count}, ${s.quorum.required} are needed.`);
-  if (leader.pgpoolUp === false) return bad(`pgpool on node ${leader.id}, which leads, is down`, `${count}.`);
-  if (words.length && words.every(n => !n.vipReachable.ok)) return bad("the address does not answer", `Node ${leader.id} leads, but no other node is served through the address.`);
-  const since = el("span", "", `${count}. Node ${leader.id} has led for `, ticking(Date.parse(s.leader.since)), ".");
-  if (s.vip.address && leader.id === s.local.id && !s.vip.held) return {level: "warn", head: `Node ${leader.id} leads and takes the address`, more: since};
-  const served = s.vip.address ? `Clients are served by node ${leader.id}` : `Node ${leader.id} leads`;
+  if (s.quorum.code < 0) return bad(`the leader, node ${leader.id}, has no quorum`, `${count}, but ${s.quorum.required} are needed.`);
+  if (leader.pgpoolUp === false) return bad(`Pgpool-II on node ${leader.id}, the leader, is down`, `${count}.`);
+  if (words.length && words.every(n => !n.vipReachable.ok)) return bad("the virtual IP does not respond", `Node ${leader.id} is the leader, but no other node can reach Pgpool-II through the virtual IP.`);
+  const since = el("span", "", `${count}. Node ${leader.id} has been the leader for `, ticking(Date.parse(s.leader.since)), ".");
+  if (s.vip.address && leader.id === s.local.id && !s.vip.held) return {level: "warn", head: `Node ${leader.id} is the leader and is assigning the virtual IP`, more: since};
+  const served = s.vip.address ? `Clients are served by node ${leader.id}` : `Node ${leader.id} is the leader`;
   if (!found.length) return {level: "ok", head: served, more: since};
-  return {level: "warn", head: served, but: found.length === 1 ? "One thing needs attention." : `${found.length} things need attention.`, more: since};
+  return {level: "warn", head: served, but: found.length === 1 ? "One problem needs attention." : `${found.length} problems need attention.`, more: since};
 }
 
 const SIGNS = {ok: "\u2713", warn: "!", bad: "\u2715"};
@@ -112,9 +112,9 @@ function addressCard(s) {
   const lines = [
     el("p", "quiet", "Clients connect to"),
     el("strong", "", word(vip.address ?? "no virtual IP")),
-    el("p", holder === null ? "bad" : "", !vip.address ? "none is configured" : holder === null ? "held by nobody" : `leads to node ${holder}`),
+    el("p", holder === null ? "bad" : "", !vip.address ? "none is configured" : holder === null ? "not assigned to any node" : `assigned to node ${holder}`),
   ];
-  if (seen?.ok) lines.push(el("p", "quiet", `answers this node in ${seen.latencyMs} ms`));
+  if (seen?.ok) lines.push(el("p", "quiet", `responds to this node in ${seen.latencyMs} ms`));
   // Of the address on this host there is nothing more to say; route tables and names lead somewhere.
   const ways = (vip.monitors ?? []).filter(m => m.kind !== "address");
   if (ways.length) lines.push(el("ul", "", ...ways.map(wayLine)));
@@ -128,25 +128,25 @@ function wayLine(monitor) {
 }
 
 function aliveLine(s, node, heardAt) {
-  if (node.id === s.local.id) return el("p", "", "alive, shows you this page");
+  if (node.id === s.local.id) return el("p", "", "alive (this node)");
   if (isGone(node)) {
     return el("p", node.code === LOST ? "bad" : "quiet", node.code === LOST ? `not alive: ${(node.lostReason ?? "lost").toLowerCase()}` : "not alive",
-      ...heardAt === null ? [", never heard"] : [", heard ", ticking(heardAt), " ago"]);
+      ...heardAt === null ? [", never contacted"] : [", last contact ", ticking(heardAt), " ago"]);
   }
-  if (heardAt === null) return el("p", "quiet", "not heard yet");
+  if (heardAt === null) return el("p", "quiet", "no contact yet");
   const fresh = node.heardMs < SILENCE;
-  return el("p", node.suspicion?.suspected ? "warn" : "", node.suspicion?.suspected ? "silent, last heard " : "alive, heard ", ...fresh ? ["just now"] : [ticking(heardAt), " ago"]);
+  return el("p", node.suspicion?.suspected ? "warn" : "", node.suspicion?.suspected ? "not responding, last contact " : "alive, last contact ", ...fresh ? ["just now"] : [ticking(heardAt), " ago"]);
 }
 
 function nodeCard(s, node) {
   const heard = node.heardMs ?? node.lastHeardMs;
-  const role = isLeading(node) ? node.role === "active" ? "\u2605 leads" : "leads without a quorum" : STATES[node.code] ?? node.state.toLowerCase();
+  const role = isLeading(node) ? node.role === "active" ? "\u2605 leader" : "leader without a quorum" : STATES[node.code] ?? node.state.toLowerCase();
   const card = el("li", `card${isServing(node) ? " leads" : ""}${isGone(node) ? " gone" : ""}`,
     el("h3", "", `Node ${node.id}`, el("span", isServing(node) ? "ok" : node.code === LOST || isLeading(node) ? "bad" : "quiet", role)),
-    el("p", "host", word(`${node.host}:${node.pgpoolPort}`), node.kind === "native" ? " · native watchdog" : ""),
+    el("p", "host", word(`${node.host}:${node.pgpoolPort}`), node.kind === "native" ? " · built-in watchdog" : ""),
     aliveLine(s, node, heard === null ? null : Date.now() - heard));
-  if (node.pgpoolUp === false) card.append(el("p", "bad", "pgpool is down"));
-  if (node.vipReachable && !isLeading(node)) card.append(el("p", node.vipReachable.ok ? "" : "bad", node.vipReachable.ok ? "reaches the address" : "does not reach the address"));
+  if (node.pgpoolUp === false) card.append(el("p", "bad", "Pgpool-II is down"));
+  if (node.vipReachable && !isLeading(node)) card.append(el("p", node.vipReachable.ok ? "" : "bad", node.vipReachable.ok ? "can reach the virtual IP" : "cannot reach the virtual IP"));
   if (node.membership !== "MEMBER") card.append(el("p", "warn", word(node.membership.toLowerCase())));
   card.dataset.node = node.id;
   return card;
@@ -171,7 +171,7 @@ function backendCard(b) {
   return el("li", `card${bad ? " gone" : ""}${b.role === "primary" && !bad ? " primary" : ""}`,
     el("h3", "", `PostgreSQL ${b.id}`, el("span", "quiet", b.role === "unknown" ? "" : b.role)),
     el("p", "host", word(`${b.host}:${b.port}`)),
-    el("p", bad ? "bad" : known ? "" : "quiet", known ? b.status === "waiting" ? "up, no client yet" : b.status : "state not known here",
+    el("p", bad ? "bad" : known ? "" : "quiet", known ? b.status === "waiting" ? "up, no client yet" : b.status : "state unknown on this node",
       b.lagBytes ? `, ${bytes(b.lagBytes)} behind` : b.lagBytes === 0 && b.role === "standby" ? ", up to date" : ""),
     ...replicationLines(b.replication));
 }
@@ -236,7 +236,7 @@ function drawWays() {
     }
   }
   const leader = s.vip.address ? s.nodes.find(n => isServing(n)) : null;
-  $("legend").textContent = [leader ? "Green line: the way of clients." : "", s.nodes.length > 1 && (row || column) ? `Thin lines: whom node ${s.local.id} hears.` : ""].join(" ").trim();
+  $("legend").textContent = [leader ? "Green line: the path of client connections." : "", s.nodes.length > 1 && (row || column) ? `Thin lines: the connections of node ${s.local.id} to the other nodes.` : ""].join(" ").trim();
   if (!leader) return;
   const primary = document.querySelector("#backends .primary");
   const stops = [box($("address")), cards.get(leader.id), ...primary ? [box(primary)] : []];
@@ -279,11 +279,11 @@ function drawDay(told, takeovers) {
     ...told.unreachable.map(one => ({at: Date.parse(one.from), kind: "outage", text: one.text})).filter(one => !recent.some(other => near(one.at, other)))].sort((a, b) => a.at - b.at);
   const count = kind => told.events.filter(one => one.kind === kind).length;
   const share = Math.floor(1e5 * (1 - without / Math.max(1, whole))) / 1e3;
-  $("day-title").textContent = whole > 86000e3 ? "The last 24 hours" : `Since ${when(begin)}, when this node's memory begins`;
+  $("day-title").textContent = whole > 86000e3 ? "The last 24 hours" : `Since ${when(begin)}, when this node's event history begins`;
   const figure = (value, what, kind = "") => el("li", "", el("b", kind, value), " ", el("span", "quiet", what));
   figures.replaceChildren(
-    figure(`${share} %`, without ? `of the time the address was reachable; not for ${without < 1e4 ? seconds(without * 1e3) : span(without)}` : "of the time the address was reachable", without ? "" : "ok"),
-    figure(recent.length, recent.length === 1 ? "takeover" : "takeovers"), figure(count("repair"), count("repair") === 1 ? "repair of the address" : "repairs of the address"),
+    figure(`${share} %`, without ? `of the time the virtual IP was reachable; it was unreachable for ${without < 1e4 ? seconds(without * 1e3) : span(without)}` : "of the time the virtual IP was reachable", without ? "" : "ok"),
+    figure(recent.length, recent.length === 1 ? "takeover" : "takeovers"), figure(count("repair"), count("repair") === 1 ? "repair of the virtual IP" : "repairs of the virtual IP"),
     figure(count("suspicion"), count("suspicion") === 1 ? "suspicion" : "suspicions"));
   const width = section.clientWidth || 600, place = at => (at - begin) / Math.max(1, whole);
   const stages = [], least = whole * 4 / width; // An outage of a second is to be seen, too.
@@ -319,7 +319,7 @@ function drawDay(told, takeovers) {
     return tick;
   });
   lanes.replaceChildren(lane([], stages, place, width, ...buttons), el("div", "lane axis", el("div", "track", ...ticks)));
-  words.replaceChildren(el("p", "quiet", `Marks: ${Object.values(KINDS).map(([sign, what]) => `${sign} ${what}`).join(", ")}. Choose one to read it.`));
+  words.replaceChildren(el("p", "quiet", `Marks: ${Object.values(KINDS).map(([sign, what]) => `${sign} ${what}`).join(", ")}. Select a mark to see its events.`));
 }
 
 let dayAt = 0;
@@ -370,7 +370,7 @@ function show(s) {
   shownAt = Date.now();
   const found = problems(s);
   s.nodes.sort((a, b) => a.id - b.id);
-  $("seen").replaceChildren(`as node ${s.local.id} (`, word(s.local.name), ") sees it");
+  $("seen").replaceChildren(`as seen by node ${s.local.id} (`, word(s.local.name), ")");
   const {level, head, but = "", more} = verdict(s, found);
   showHead(level, head, but, more);
   showAttention(found);
@@ -394,7 +394,7 @@ function alive(trouble) {
   live.className = trouble ? "bad" : "";
   for (const part of ["cluster", "attention"]) $(part).classList.toggle("old", Boolean(trouble));
   if (trouble && $("said").textContent !== trouble) {
-    showHead("warn", trouble, "", shown ? `What is below was true at ${when(shownAt)}. Another node's page knows more.` : "");
+    showHead("warn", trouble, "", shown ? `The information below is from ${when(shownAt)}. Open the page of another node for the current state.` : "");
   }
 }
 
@@ -407,7 +407,7 @@ function open() {
   };
   source.addEventListener("trouble", event => {
     heard = Date.now();
-    alive(`pgwatchdog on this node is in trouble: ${event.data}`);
+    alive(`pgwatchdog on this node reports an error: ${event.data}`);
   });
   source.onerror = () => {
     alive("pgwatchdog on this node does not answer");
@@ -423,7 +423,7 @@ async function refused() {
     heard = Date.now();
     show(await answer.json());
     alive();
-    $("live").textContent = "too many pages are open: this one is renewed every 10 s";
+    $("live").textContent = "too many pages are open: this page is refreshed every 10 s";
   } catch {
     alive("pgwatchdog on this node does not answer");
   }

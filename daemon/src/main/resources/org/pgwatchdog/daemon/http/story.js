@@ -10,7 +10,7 @@ const offset = us => `${us < 0 ? "\u2212" : "+"}${(Math.abs(us) / 1e6).toFixed(3
 
 /** Who took over from whom, when, and how long it took. */
 function headOf({from, to, began, phasesUs: {detect, elect, acquire}}) {
-  return [el("b", "", from === undefined ? `Node ${to} took the lead` : `Node ${from} \u2192 node ${to}`), " ", el("span", "quiet", when(began)), " ",
+  return [el("b", "", from === undefined ? `Node ${to} became the leader` : `Node ${from} \u2192 node ${to}`), " ", el("span", "quiet", when(began)), " ",
     el("span", "quiet", acquire === undefined ? "" : `took ${seconds(detect + elect + acquire)}`)];
 }
 
@@ -26,23 +26,23 @@ function gapOf(story) {
 /** What one node went through: parts of the time, each with a kind and words. */
 function stagesOf(story, node, begin, end) {
   const {detect, elect, acquire} = story.phasesUs;
-  const old = story.from === undefined ? "nobody" : `node ${story.from}`;
-  if (node.missing) return [{from: begin, until: end, kind: "silent", text: `not heard: ${node.missing}`}];
-  if (node.knewUs === undefined) return [{from: begin, until: end, kind: "silent", text: "noted no new leader"}];
+  const old = story.from === undefined ? "no leader" : `node ${story.from}`;
+  if (node.missing) return [{from: begin, until: end, kind: "silent", text: `did not answer: ${node.missing}`}];
+  if (node.knewUs === undefined) return [{from: begin, until: end, kind: "silent", text: "recorded no new leader"}];
   const knew = node.knewUs;
   if (node.gaveUpUs === undefined && story.from !== undefined) { // Its process began meanwhile, so it was dead before.
     const died = node.id === story.from ? 0 : begin;
     const back = story.lines.findLast(line => line.node === node.id && line.fact.code === "STARTED" && line.sinceUs <= knew)?.sinceUs ?? knew;
-    return [{from: begin, until: died, kind: "calm", text: "leads"}, {from: died, until: back, kind: "silent", text: "did not run"},
-      {from: back, until: knew, kind: "detect", text: "starts"}, {from: knew, until: end, kind: "calm", text: `follows node ${story.to}`}];
+    return [{from: begin, until: died, kind: "calm", text: "leader"}, {from: died, until: back, kind: "silent", text: "not running"},
+      {from: back, until: knew, kind: "detect", text: "starting"}, {from: knew, until: end, kind: "calm", text: `follows node ${story.to}`}];
   }
   const gaveUp = node.gaveUpUs ?? begin;
-  const stages = [{from: begin, until: Math.min(0, gaveUp), kind: "calm", text: node.id === story.from ? "leads" : `follows ${old}`},
-    {from: Math.max(begin, 0), until: gaveUp, kind: "detect", text: "detects"},
-    {from: Math.max(begin, gaveUp), until: knew, kind: "elect", text: "elects"}];
+  const stages = [{from: begin, until: Math.min(0, gaveUp), kind: "calm", text: node.id === story.from ? "leader" : `follows ${old}`},
+    {from: Math.max(begin, 0), until: gaveUp, kind: "detect", text: "detecting"},
+    {from: Math.max(begin, gaveUp), until: knew, kind: "elect", text: "electing"}];
   if (node.id !== story.to) return [...stages, {from: knew, until: end, kind: "calm", text: `follows node ${story.to}`}];
   const done = acquire === undefined ? end : detect + elect + acquire;
-  return [...stages, {from: knew, until: done, kind: "acquire", text: "takes the address"}, {from: done, until: end, kind: "leads", text: "leads"}];
+  return [...stages, {from: knew, until: done, kind: "acquire", text: "assigning the virtual IP"}, {from: done, until: end, kind: "leads", text: "leader"}];
 }
 
 /** The facts of one lane, those together that would cover each other. */
@@ -60,7 +60,7 @@ function markButton(mark, width, node, tell) {
   const vote = mark.lines.some(line => VOTES.has(line.fact.code)), bad = mark.lines.some(line => line.fact.level !== "INFO");
   const button = el("button", `mark${vote ? " vote" : bad ? " alarm" : ""}`, vote ? "\u2713" : bad ? "!" : "\u2022");
   const first = mark.lines[0];
-  const what = mark.lines.length === 1 ? plain(first.fact.text) : `${mark.lines.length} events${vote ? ", a vote among them" : ""}`;
+  const what = mark.lines.length === 1 ? plain(first.fact.text) : `${mark.lines.length} events${vote ? ", including a vote" : ""}`;
   button.type = "button";
   button.setAttribute("aria-label", `${offset(first.sinceUs)}, node ${node.id}: ${what}`);
   button.title = what;
@@ -101,7 +101,7 @@ function lane(who, stages, place, width, ...marks) {
 function drawStory(story, box) {
   const {detect, elect, acquire} = story.phasesUs, total = detect + elect + (acquire ?? 0), gap = gapOf(story);
   const begin = -.08 * Math.max(total, 5e4), end = 1.18 * Math.max(total, 5e4), place = us => (us - begin) / (end - begin);
-  const lanes = el("div", "lanes"), told = el("div", "told", el("p", "quiet", "Choose a mark to read what happened there."));
+  const lanes = el("div", "lanes"), told = el("div", "told", el("p", "quiet", "Select a mark to see its events."));
   told.setAttribute("role", "status");
   const tell = (button, lines) => {
     lanes.querySelectorAll("[aria-pressed]").forEach(one => one.removeAttribute("aria-pressed"));
@@ -111,8 +111,8 @@ function drawStory(story, box) {
   const names = {[story.to]: "new leader", [story.from]: "old leader"};
   const draw = () => {
     const width = (lanes.querySelector(".track") ?? lanes).clientWidth || 600;
-    const clients = gap ? [story.from === undefined ? {from: begin, until: gap.from, kind: "silent", text: "not known"} : {from: begin, until: gap.from, kind: "leads", text: "served"}, {from: gap.from, until: gap.until, kind: "gap", text: `without the address for ${seconds(gap.until - gap.from)}`}, {from: gap.until, until: end, kind: "leads", text: "served"}]
-      : [{from: begin, until: end, kind: "silent", text: "it is not known when they were served again"}];
+    const clients = gap ? [story.from === undefined ? {from: begin, until: gap.from, kind: "silent", text: "unknown"} : {from: begin, until: gap.from, kind: "leads", text: "served"}, {from: gap.from, until: gap.until, kind: "gap", text: `no virtual IP for ${seconds(gap.until - gap.from)}`}, {from: gap.until, until: end, kind: "leads", text: "served"}]
+      : [{from: begin, until: end, kind: "silent", text: "the end of the outage is unknown"}];
     lanes.replaceChildren(lane([el("b", "", "Clients")], clients, place, width), ...story.nodes.toSorted((a, b) => a.id - b.id).map(node => {
       const marks = marksOf(story.lines.filter(line => line.node === node.id), place, width);
       return lane([el("b", "", `Node ${node.id}`), names[node.id] ? ` ${names[node.id]}` : ""], stagesOf(story, node, begin, end), place, width, ...marks.map(mark => markButton(mark, width, node, tell)));
@@ -124,9 +124,9 @@ function drawStory(story, box) {
     el("p", "reason", word(story.reason)),
     lanes,
     el("ul", "phases",
-      phase("detect", "detect", seconds(detect), "from the first sign of trouble until the old leader was given up"),
+      phase("detect", "detect", seconds(detect), "from the first sign of failure until the old leader was considered gone"),
       phase("elect", "elect", seconds(elect), "until the new leader was known"),
-      phase("acquire", "acquire", acquire === undefined ? "not known" : seconds(acquire), acquire === undefined ? "the new leader has not said that the address is up" : "until the address was up")),
+      phase("acquire", "acquire", acquire === undefined ? "unknown" : seconds(acquire), acquire === undefined ? "the new leader has not reported that the virtual IP is assigned" : "until the virtual IP was assigned")),
     told);
   let drawn = 0;
   new ResizeObserver(() => {

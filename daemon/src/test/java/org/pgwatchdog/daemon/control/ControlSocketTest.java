@@ -197,7 +197,8 @@ class ControlSocketTest {
         }
         ControlAnswer busy = ControlClient.exchange(socket, new ControlRequest.Status(), LIMIT);
         assertThat(busy.done()).isFalse();
-        assertThat(busy.text()).startsWith("pgwatchdog runs, but serves 32 other commands");
+        assertThat(busy.text())
+                .startsWith("pgwatchdog is running, but is serving 32 other commands");
         for (SocketChannel one : silent) {
             one.close();
         }

@@ -109,13 +109,13 @@ class MergedTimelineTest {
                         """
                         Takeover:  node 0 "n0" -> node 1 "n1" in term 4
                         Reason:    n1 knows why
-                        Began:     2026-11-21 21:00:00.100 on the clock of node 1, where this was asked
+                        Began:     2026-11-21 21:00:00.100 on the clock of node 1 (this node)
 
-                        What each phase cost, as node 1 measured it:
-                          detect     1.203 s  from the first sign of trouble until the old leader was given up
+                        Duration of each phase, measured by node 1:
+                          detect     1.203 s  from the first sign of failure until the old leader was considered gone
                           elect      0.046 s  until the new leader was known
-                          acquire    0.021 s  until the virtual IP was up
-                          in all     1.270 s
+                          acquire    0.021 s  until the virtual IP was assigned
+                          total      1.270 s
                         """)
                 .contains(
                         """
@@ -125,8 +125,8 @@ class MergedTimelineTest {
                         """)
                 .contains("elect      2  INFO  VOTE_CAST            voting for \"n1\" in term 4")
                 .contains(
-                        "2 \"n2\": 2 facts, its clock is 3600.000 s ahead (within 0.001 s); corrected above")
-                .endsWith("Not heard:\n  0 \"n0\": not connected");
+                        "2 \"n2\": 2 events, its clock is 3600.000 s ahead (within 0.001 s); the times above are corrected")
+                .endsWith("Nodes that did not answer:\n  0 \"n0\": not connected");
         assertThat(text.lines().filter(line -> line.contains("knows why")))
                 .anyMatch(line -> line.matches(" +1 \"n1\" +\\+1.203 +\\+1.249 +n1 knows why"))
                 .anyMatch(line -> line.matches(" +2 \"n2\" +\\+1.210 +\\+1.300 +n2 knows why"));

@@ -43,7 +43,9 @@ class TakeoverReportTest {
         history.add(takeover(0, 1));
         ControlAnswer answer = takeoverReport().explain(LAST);
         assertThat(answer.done()).as(answer.text()).isTrue();
-        assertThat(answer.text()).contains("node zero is gone").doesNotContain("Not heard:");
+        assertThat(answer.text())
+                .contains("node zero is gone")
+                .doesNotContain("Nodes that did not answer:");
         assertThat(answer.data().getAsJsonObject().getAsJsonArray("lines")).hasSize(3);
     }
 
@@ -69,7 +71,7 @@ class TakeoverReportTest {
         cluster = withKinds(NodeSnapshot.Kind.NATIVE);
         ControlAnswer answer = takeoverReport().explain(LAST);
         assertThat(asked).isEmpty();
-        assertThat(answer.text()).contains("a native, which keeps no history to ask for");
+        assertThat(answer.text()).contains("the built-in watchdog keeps no event history");
     }
 
     @Test
@@ -163,7 +165,7 @@ class TakeoverReportTest {
     void withoutAnyTakeoverItSaysSo() {
         ControlAnswer answer = takeoverReport().explain(LAST);
         assertThat(answer.done()).isFalse();
-        assertThat(answer.text()).contains("no node has noted a takeover");
+        assertThat(answer.text()).contains("no node has recorded a takeover");
     }
 
     @Test

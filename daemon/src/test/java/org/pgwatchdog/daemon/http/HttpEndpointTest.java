@@ -57,7 +57,7 @@ class HttpEndpointTest {
     @CsvSource({
         "GET /ok HTTP/1.1, 200, fine",
         "GET /ok?query=1 HTTP/1.1, 200, fine",
-        "GET /none HTTP/1.1, 404, there is no /none",
+        "GET /none HTTP/1.1, 404, not found: /none",
         "GET /broken HTTP/1.1, 503, the core does not answer",
         "POST /ok HTTP/1.1, 405, only GET and HEAD",
     })

@@ -30,7 +30,7 @@ class OutsideWatchTest {
             assertThat(node.told().getFirst())
                     .startsWith(
                             "OUTSIDE_LOST none of the np_targets answers: tcp:127.0.0.1:" + port)
-                    .endsWith("; nothing is done about it: np_action = 'warn'");
+                    .endsWith("; no action is taken because np_action = 'warn'");
             assertThat(watch.view().orElseThrow().reached()).isFalse();
             try (ServerSocket back = listener(port)) {
                 await().atMost(LIMIT).until(() -> node.told().size() == 2);

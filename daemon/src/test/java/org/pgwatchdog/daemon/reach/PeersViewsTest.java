@@ -41,10 +41,10 @@ class PeersViewsTest {
         looks(3, true);
         assertThat(node.told())
                 .containsExactly(
-                        "PEER_VIP_UNREACHABLE node 1 \"node \"1\"\" has not reached a pgpool through the"
-                                + " virtual IP for 7 s, though this node holds it; see pgwatchdog status"
-                                + " there for the cause, and check the route and the firewalls",
-                        "PEER_VIP_REACHABLE node 1 \"node \"1\"\" reaches a pgpool through the virtual"
+                        "PEER_VIP_UNREACHABLE node 1 \"node \"1\"\" has not reached Pgpool-II through the"
+                                + " virtual IP for 7 s, although this node holds the address; see pgwatchdog status"
+                                + " on that node for the cause, and check the route and the firewalls",
+                        "PEER_VIP_REACHABLE node 1 \"node \"1\"\" can reach Pgpool-II through the virtual"
                                 + " IP again");
     }
 

@@ -38,8 +38,7 @@ class SuspectsTest {
         assertThat(history.entries())
                 .extracting(HistoryEntry::text)
                 .containsExactly(
-                        "node 1 \"node \"1\"\" is suspected: no heartbeat for 5.38 s, which is unusual"
-                                + " for it; it counts as dead only after the deadtime",
+                        "node 1 \"node \"1\"\" is suspected: no heartbeat for 5.38 s, which is unusually long; the node is considered dead only after the deadtime",
                         "node 1 \"node \"1\"\" is trusted again: its heartbeats come");
     }
 

@@ -42,8 +42,8 @@ class VipWatchTest {
             await().atMost(LIMIT).until(() -> node.told().size() == 1);
             assertThat(node.told().getFirst())
                     .startsWith(
-                            "VIP_UNREACHABLE the virtual IP is not reachable from here, though node"
-                                    + " 1 leads: 127.0.0.1 port "
+                            "VIP_UNREACHABLE the virtual IP is not reachable from here, although node"
+                                    + " 1 is the leader: 127.0.0.1 port "
                                     + port
                                     + ": connection refused");
             assertThat(watch.view().orElseThrow().ok()).isFalse();
@@ -68,7 +68,7 @@ class VipWatchTest {
             await().atMost(LIMIT).until(() -> !node.told().isEmpty());
             assertThat(node.holdsVip).isFalse();
             assertThat(node.told().getFirst())
-                    .startsWith("VIP_STRAY the virtual IP was on this host, though node 1")
+                    .startsWith("VIP_STRAY the virtual IP was on this host, although node 1")
                     .contains("10.0.0.9/24 on eth0 was removed");
         }
     }

@@ -16,7 +16,7 @@ class DelegateIpsTest {
                         new ClusterProblem(
                                 "delegate_ip is not the same on all nodes: 10.0.0.6 on nodes 1, 2, 10.0.0.5 on"
                                         + " node 0",
-                                "correct the pgpool.conf that is wrong and restart the watchdog there"));
+                                "correct the wrong configuration file and restart the watchdog on that node"));
         assertThat(DelegateIps.disagreement(Samples.withDelegateIps("10.0.0.5", "10.0.0.5", "")))
                 .get()
                 .asString()

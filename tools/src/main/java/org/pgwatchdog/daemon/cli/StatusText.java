@@ -122,7 +122,10 @@ final class StatusText {
         for (Node node : status.nodes()) {
             if (node.membership() != null && !node.membership().equals("MEMBER")) {
                 more(
-                        "node " + node.id() + " does not count for it: " + node.membership(),
+                        "node "
+                                + node.id()
+                                + " does not count toward the quorum: "
+                                + node.membership(),
                         Tone.DOUBTFUL);
             }
         }
@@ -155,7 +158,7 @@ final class StatusText {
             line("vip", address + "  not here" + how);
         } else if (vip.lastError() != null && !vip.isRaised()) {
             // AWS may not lead clients here although the address is on this host.
-            line("vip", address + "  NOT raised, though on this host" + how, Tone.BAD);
+            line("vip", address + "  NOT assigned completely" + how, Tone.BAD);
         } else {
             line("vip", address + "  held here" + how, Tone.GOOD);
         }
@@ -419,7 +422,7 @@ final class StatusText {
         if (warnings.isEmpty()) {
             return;
         }
-        text.append("\nLATEST WARNINGS (pgwatchdog events has all)\n");
+        text.append("\nLATEST WARNINGS (see pgwatchdog events for all)\n");
         for (HistoryEntry warning : warnings) {
             line(
                     CLOCK.format(warning.at().atZone(zone)),

@@ -89,7 +89,7 @@ class StatusTextTest {
         String refused = status.replace("\"lastError\":null", "\"lastError\":\"refused\"");
         assertThat(text(refused))
                 .contains(
-                        "vip       20.0.0.50  NOT raised, though on this host (aws_route_table)\n"
+                        "vip       20.0.0.50  NOT assigned completely (aws_route_table)\n"
                                 + "          last error: refused\n");
         assertThat(text(refused.replace("\"failed\"", "\"escalated\"")))
                 .contains("vip       20.0.0.50  held here (aws_route_table)\n");
@@ -209,7 +209,7 @@ class StatusTextTest {
 
         assertThat(shown.lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(80));
         assertThat(shown)
-                .contains("node 2 does not count for it: REVOKED-NOT REACHABLE")
+                .contains("node 2 does not count toward the quorum: REVOKED-NOT REACHABLE")
                 .contains("pool-2.eu-west-1");
     }
 
@@ -246,7 +246,7 @@ class StatusTextTest {
                 .endsWith(
                         """
 
-                        LATEST WARNINGS (pgwatchdog events has all)
+                        LATEST WARNINGS (see pgwatchdog events for all)
                         12:00:00  could not be stored: read-only\
                         """);
         assertThat(LatestWarnings.among(history.entries(), now.plus(LatestWarnings.AGE_MAX)))

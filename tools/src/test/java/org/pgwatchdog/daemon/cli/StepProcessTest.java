@@ -39,7 +39,7 @@ class StepProcessTest {
         words.addAll(java(List.of()));
         String output = run(words, 0);
         assertThat(output)
-                .contains("20.0.0.50/32 on lo, lo has no neighbours to tell")
+                .contains("20.0.0.50/32 on lo, lo needs no announcement")
                 .contains("inet 20.0.0.50/32 scope global lo:vip")
                 .contains("20.0.0.50/32 on lo was removed")
                 .contains("20.0.0.50 is not on lo")

@@ -31,7 +31,7 @@ final class HostFaults {
                             Result.WARN,
                             0,
                             "refuses connections",
-                            "start the watchdog there"),
+                            "start the watchdog on that node"),
                     new Spoilt(
                             "own port taken",
                             node ->
@@ -181,7 +181,7 @@ final class HostFaults {
                             Result.FAIL,
                             0,
                             "PostgreSQL does not answer",
-                            "look at its processes"),
+                            "check the processes"),
                     new Spoilt(
                             "state_dir that cannot be written to",
                             node -> node.put("state_dir", "/proc"),
@@ -199,7 +199,7 @@ final class HostFaults {
                             Result.FAIL,
                             0,
                             "no target of np_targets answers",
-                            "name targets that answer"));
+                            "list targets that respond"));
 
     private HostFaults() {}
 

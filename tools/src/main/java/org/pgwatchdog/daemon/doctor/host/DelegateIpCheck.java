@@ -23,14 +23,14 @@ record DelegateIpCheck(WatchdogSettings settings, DaemonView daemon) {
     /// @param known the member `vip` of the running daemon's status
     static CheckFinding finding(String here, Optional<Status.Vip> known) {
         if (known.isEmpty()) {
-            return skipped("needs the running daemon, which knows what the other nodes have");
+            return skipped("needs the running daemon, which knows the values of the other nodes");
         }
         String running = Objects.requireNonNullElse(known.get().address(), "");
         if (!running.equals(here)) {
             return warn(
-                    "the files say delegate_ip = '"
+                    "the configuration files have delegate_ip = '"
                             + here
-                            + "', the running daemon has '"
+                            + "', but the running daemon uses '"
                             + running
                             + "'",
                     "restart pgwatchdog");

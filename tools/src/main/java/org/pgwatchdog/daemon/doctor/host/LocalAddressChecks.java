@@ -37,7 +37,7 @@ record LocalAddressChecks(NodeSubject subject) {
             if (device == null) {
                 return fail(
                                 "there is no interface " + name,
-                                "correct vip_interface; ip -brief link names the interfaces")
+                                "correct vip_interface; ip -brief link lists the interfaces")
                         .alone();
             }
             return (device.isUp()
@@ -60,8 +60,9 @@ record LocalAddressChecks(NodeSubject subject) {
                 findings.add(
                         fail(
                                 isNeeded()
-                                        ? "this user may not put the address on " + deviceName()
-                                        : "this user may not run if_up_cmd's program for what it does",
+                                        ? "this user lacks the privilege to assign the virtual IP to "
+                                                + deviceName()
+                                        : "this user lacks the privilege that if_up_cmd needs",
                                 remedy(Privilege.CHANGE_ADDRESSES)));
             }
             if (isNeeded()
@@ -69,7 +70,7 @@ record LocalAddressChecks(NodeSubject subject) {
                     && !Privilege.ANNOUNCE_ADDRESSES.held()) {
                 findings.add(
                         warn(
-                                "this user may not announce the address to its neighbours",
+                                "this user lacks the privilege to announce the virtual IP on the network",
                                 remedy(Privilege.ANNOUNCE_ADDRESSES)));
             }
             return okIfNone(findings, "CAP_NET_ADMIN, CAP_NET_RAW");

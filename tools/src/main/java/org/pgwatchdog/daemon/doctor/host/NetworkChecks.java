@@ -33,7 +33,7 @@ record NetworkChecks(WatchdogSettings settings) {
 
     List<CheckFinding> peers() {
         List<CheckFinding> findings = sideBySide(settings.cluster().remotes(), NetworkChecks::peer);
-        return okIfNone(findings, "this node is alone");
+        return okIfNone(findings, "there are no other nodes");
     }
 
     private static CheckFinding peer(NodeAddress node) {
@@ -42,18 +42,22 @@ record NetworkChecks(WatchdogSettings settings) {
             case TcpProbe.Answered _ -> ok(where + " answers");
             case TcpProbe.Refused _ ->
                     warn(
-                            where + " refuses connections: not started yet, or a firewall",
-                            "start the watchdog there, or let TCP "
+                            where
+                                    + " refuses connections: its watchdog is not running, or a firewall rejects them",
+                            "start the watchdog on that node, or allow TCP port "
                                     + node.wdPort()
-                                    + " through; if that node has left for good, take it out of the"
-                                    + " configuration of all others: until then it counts for the"
+                                    + "; if that node has been retired, remove it from the"
+                                    + " configuration of all other nodes, because until then it counts for the"
                                     + " quorum (docs/maintenance.md)");
             case TcpProbe.Silent(var limit) ->
                     fail(
-                            where + " does not answer within " + limit.toMillis() + " ms: filtered",
-                            "let TCP "
+                            where
+                                    + " does not answer within "
+                                    + limit.toMillis()
+                                    + " ms: the host is down or the packets are filtered",
+                            "allow TCP port "
                                     + node.wdPort()
-                                    + " and the heartbeat's UDP through between the nodes (security"
+                                    + " and the UDP heartbeat port between the nodes (security"
                                     + " group, firewall)");
             case TcpProbe.Rejected(var reason) ->
                     fail(where + ": " + reason, open(node.wdPort(), "hostname" + node.id()));
@@ -97,7 +101,9 @@ record NetworkChecks(WatchdogSettings settings) {
             case TcpProbe.Silent(var limit) ->
                     fail(
                             where + " does not answer within " + limit.toMillis() + " ms",
-                            "let TCP " + backend.port() + " through, or start that host");
+                            "allow TCP port "
+                                    + backend.port()
+                                    + " in the firewall, or start that host");
             case TcpProbe.Rejected(var reason) ->
                     fail(
                             where + ": " + reason,
@@ -111,7 +117,7 @@ record NetworkChecks(WatchdogSettings settings) {
 
     /// An old primary that is merely started is a second one.
     private static String start(int backend) {
-        return "start PostgreSQL there; if it was the primary and another has taken over, replace its data instead:"
+        return "start PostgreSQL on that host; if it was the primary and another server has been promoted, rebuild it instead:"
                 + " pcp_recovery_node -n "
                 + backend;
     }
@@ -124,7 +130,7 @@ record NetworkChecks(WatchdogSettings settings) {
                 ? ok(where + " answers")
                 : fail(
                         where + " accepts connections, but PostgreSQL does not answer: it hangs",
-                        "look at its processes and its disk there; pg_ctl stop -m immediate ends it");
+                        "check the processes and the storage on that host; pg_ctl stop -m immediate terminates the server");
     }
 
     List<CheckFinding> trustedServers() {
@@ -139,9 +145,9 @@ record NetworkChecks(WatchdogSettings settings) {
             return each;
         }
         return fail(
-                        "no trusted server answers, so this node would take itself for cut off: "
+                        "no trusted server answers, so this node would consider itself isolated: "
                                 + String.join("; ", each.stream().map(CheckFinding::text).toList()),
-                        "let ICMP echo through, or name servers in trusted_servers that answer")
+                        "allow ICMP echo requests, or list servers that respond in trusted_servers")
                 .alone();
     }
 
@@ -154,7 +160,7 @@ record NetworkChecks(WatchdogSettings settings) {
         String text =
                 "no target of np_targets answers: "
                         + String.join("; ", each.stream().map(CheckFinding::text).toList());
-        String remedy = "let the packets through, or name targets that answer";
+        String remedy = "allow this traffic in the firewall, or list targets that respond";
         return (settings.partition().action() == PartitionAction.STEP_DOWN
                         ? fail(text, remedy)
                         : warn(text, remedy))
@@ -170,7 +176,9 @@ record NetworkChecks(WatchdogSettings settings) {
                             ? ok("tcp:" + new Endpoint(host, port) + " answers")
                             : warn(
                                     "tcp:" + new Endpoint(host, port) + " does not answer",
-                                    "let TCP " + port + " through, or name another target");
+                                    "allow TCP port "
+                                            + port
+                                            + " in the firewall, or choose another target");
         };
     }
 
@@ -181,7 +189,7 @@ record NetworkChecks(WatchdogSettings settings) {
             case ProbeOutcome.Failed(var reason, _) ->
                     warn(
                             name + " does not answer: " + reason,
-                            "let ICMP echo through, or name another " + kind);
+                            "allow ICMP echo requests, or choose another " + kind);
         };
     }
 
