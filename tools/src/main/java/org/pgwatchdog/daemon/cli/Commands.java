@@ -87,11 +87,18 @@ public final class Commands implements Runnable {
     }
 
     static CommandLine commandLine() {
-        return new CommandLine(new Commands())
+        return withVersion(new CommandLine(new Commands()))
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpAutoWidth(true)
                 .setExecutionExceptionHandler(
                         (failure, line, _) -> report(failure, line.getErr(), line));
+    }
+
+    /// Gives every subcommand the version text, because each of them accepts `--version`.
+    private static CommandLine withVersion(CommandLine command) {
+        command.getCommandSpec().versionProvider(new VersionText());
+        command.getSubcommands().values().forEach(Commands::withVersion);
+        return command;
     }
 
     @Override
