@@ -102,13 +102,13 @@ final class Failover {
                             || step.equals(new Succession.Step.Wait(MaintenanceMode.OBSTACLE));
             boolean late = !isOwed(step, taken) && Polling.since(start).compareTo(limit) > 0;
             if (hopeless || late || Thread.currentThread().isInterrupted()) {
-                return Reply.failed(-1, "no standby is promoted: " + whyNotDone(step));
+                return Reply.failed(-1, "no standby was promoted: " + whyNotDone(step));
             }
             taken.add(step.getClass());
             log.step(step, view, reports);
             take(step);
         }
-        return Reply.failed(-1, "no standby is promoted: this node is not the leader");
+        return Reply.failed(-1, "no standby was promoted: this node is not the leader");
     }
 
     /// Whether a step is executed even after the time limit. A CutOff always is, because [Succession] counts it as
@@ -145,7 +145,7 @@ final class Failover {
                     case Succession.Step.Attach(int backend) ->
                             "backend "
                                     + backend
-                                    + " has the most WAL, and has to be attached first";
+                                    + " has the highest LSN and must be attached first";
                 };
         return next instanceof Succession.Step.Wait || obstacle.isEmpty()
                 ? step
@@ -248,10 +248,13 @@ final class Failover {
                 heard(databases.send(Order.of(Order.Kind.CATCH_UP, backend, source)))
                         && Polling.until(CATCH_UP, () -> databases.look(backend).hasAllOf(goal));
         if (done) {
-            notes.add("it got the last writes from backend " + source);
+            notes.add("it fetched the missing WAL from backend " + source);
         } else {
             obstacle =
-                    "backend " + backend + " does not get the last writes from backend " + source;
+                    "backend "
+                            + backend
+                            + " could not fetch the missing WAL from backend "
+                            + source;
             succession.catchUpFailed();
         }
         // The saved report may still show the standby's earlier settings, so get a new one.
@@ -287,7 +290,7 @@ final class Failover {
                             notes.add(
                                     "backend "
                                             + reply.report().backend()
-                                            + " does not follow: "
+                                            + " does not follow the new primary: "
                                             + reply.failure()));
         }
         if (promoted && succession.lossBytes() > 0) {
@@ -301,7 +304,7 @@ final class Failover {
                         + (promoted
                                 ? " is promoted, on timeline "
                                         + Objects.requireNonNull(reports.get(primary)).timeline()
-                                : " is the primary already"));
+                                : " is already the primary"));
         return Reply.done(primary, String.join("; ", notes));
     }
 }

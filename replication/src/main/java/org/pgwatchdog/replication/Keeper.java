@@ -150,7 +150,7 @@ final class Keeper implements AutoCloseable {
                     trouble = Trouble.NONE;
                 }
             } catch (RuntimeException fault) { // The next round may go better.
-                LOG.error("keeping backend {} failed", backend, fault);
+                LOG.error("managing backend {} failed", backend, fault);
             }
             LockSupport.parkNanos(
                     (busy || Polling.since(changedAt).compareTo(ALERT_FOR) < 0 ? ALERT : CALM)
@@ -252,7 +252,7 @@ final class Keeper implements AutoCloseable {
                                 + name
                                 + " on backend "
                                 + backend
-                                + ", so that it does not fill the disk: its standby is gone, or too far behind");
+                                + " so that retained WAL does not fill the disk; its standby is missing or too far behind");
             }
         }
     }

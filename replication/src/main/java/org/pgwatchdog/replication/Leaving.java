@@ -74,7 +74,7 @@ final class Leaving {
     /// Runs on the leader.
     Reply grant(int backend, Replacement replacement) throws StepFailure {
         if (!Polling.until(TURN, () -> !switching.getAsBoolean() && turn.tryLock())) {
-            throw StepFailure.of("another switchover is under way");
+            throw StepFailure.of("another switchover is in progress");
         }
         try {
             ClusterView view = cluster.view();

@@ -121,7 +121,10 @@ final class Promoter {
                                         .map(Slots::of)
                                         .collect(Collectors.joining(", ")));
             } catch (SessionException | IOException e) {
-                LOG.warn("backend {} is promoted without slots: {}", backend, e.getMessage());
+                LOG.warn(
+                        "backend {} is being promoted without replication slots: {}",
+                        backend,
+                        e.getMessage());
             }
             try {
                 sql.ask("SELECT pg_promote(false)", Database.WRITE);

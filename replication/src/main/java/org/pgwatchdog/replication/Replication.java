@@ -251,10 +251,10 @@ public final class Replication implements AutoCloseable {
     private Reply switchOver(int successor, boolean oldReturns) throws StepFailure {
         if (!cluster.leads()) {
             throw StepFailure.of(
-                    "a switchover needs a leader that is a pgwatchdog with manage_replication = on");
+                    "a switchover needs a leader that runs pgwatchdog with manage_replication = on");
         }
         if (!switching.compareAndSet(false, true)) {
-            throw StepFailure.of("another switchover is under way");
+            throw StepFailure.of("another switchover is in progress");
         }
         try {
             return new Switchover(databases, cluster).run(successor, oldReturns);

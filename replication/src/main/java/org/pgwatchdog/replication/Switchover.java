@@ -35,11 +35,12 @@ record Switchover(Databases databases, Cluster cluster) {
         }
         int old = primary.backend();
         if (old == wanted) {
-            return Reply.done(old, "backend " + old + " is the primary already");
+            return Reply.done(old, "backend " + old + " is already the primary");
         }
         if (!cluster.hasDaemon(old)) {
             throw StepFailure.of(
-                    "no pgwatchdog runs on the primary's host, so the primary cannot be shut down; stop PostgreSQL there, and a standby is promoted");
+                    "no pgwatchdog runs on the primary's host, so the primary cannot be shut down;"
+                            + " stop PostgreSQL there, and a standby will be promoted");
         }
         Optional<Trouble> broken = primary.details().warning(Trouble.Code.CONFIGURATION_ERROR);
         if (broken.isPresent() && oldReturns) {
@@ -74,7 +75,7 @@ record Switchover(Databases databases, Cluster cluster) {
                         + old
                         + (back
                                 ? " follows it"
-                                : " does not follow it yet, see pgwatchdog status"));
+                                : " does not follow it yet; see pgwatchdog status"));
     }
 
     private int successor(ClusterView view, Report primary, Collection<Report> reports, int wanted)

@@ -224,8 +224,9 @@ final class SynchronousKeeper implements AutoCloseable {
         if (record.isUnknown()) {
             tell(
                     true,
-                    "cannot change its synchronous standbys, because too few nodes store the cluster record;"
-                            + " the first record needs all nodes, each with replication_synchronous, and later ones a majority");
+                    "cannot change its synchronous standbys, because too few nodes store the"
+                            + " cluster record; the first record requires all nodes, each with"
+                            + " replication_synchronous set, and later records require a majority");
         } else if (changed && record.isInUse()) {
             String standbys =
                     record.standbys().stream()

@@ -30,7 +30,7 @@ class FailoverTest {
 
             assertThat(reply.text())
                     .startsWith(
-                            "backend 1 is promoted, on timeline 2; it got the last writes from backend 2; ")
+                            "backend 1 is promoted, on timeline 2; it fetched the missing WAL from backend 2; ")
                     .endsWith(" bytes of the old primary's WAL had not reached any standby");
             assertThat(String.join("\n", trio.promotions))
                     .containsSubsequence(
@@ -89,7 +89,7 @@ class FailoverTest {
             Reply reply = trio.failOver(1);
 
             assertThat(reply.failure().cause())
-                    .contains("a committed row may be only on backend 2");
+                    .contains("a committed transaction may exist only on backend 2");
             assertThat(trio.leader().vacancy().orElseThrow()).contains("promote --force");
             assertThat(trio.report(1).state()).isEqualTo(Report.State.STANDBY);
             trio.loseForGood(0);

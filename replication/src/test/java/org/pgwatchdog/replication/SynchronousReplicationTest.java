@@ -51,7 +51,8 @@ class SynchronousReplicationTest {
                             trio.leader()
                                     .vacancy()
                                     .orElse("")
-                                    .contains("a committed row may be only there"));
+                                    .contains(
+                                            "a committed transaction may exist only on that server"));
             trio.sh("mv d0/global/lost d0/global/pg_control");
             trio.until(
                     "a primary",

@@ -99,13 +99,14 @@ record DataLoss(
             return Optional.of(
                     "backend "
                             + record.primary()
-                            + " has no synchronous standby, so a committed row may be only there");
+                            + " has no synchronous standby, so a committed transaction may exist only on that server");
         }
         return record.standbys().stream()
                 .filter(id -> !compared.contains(id))
                 .findFirst()
                 .map(id ->
-                        "a committed row may be only on the synchronous standby " + describe(id));
+                        "a committed transaction may exist only on the synchronous standby "
+                                + describe(id));
     }
 
     private Optional<String> missingBySettings() {
@@ -130,7 +131,7 @@ record DataLoss(
                 .map(setting ->
                         "with synchronous_standby_names = '"
                                 + setting
-                                + "', a committed row may be only on "
+                                + "', a committed transaction may exist only on "
                                 + (missing.isEmpty()
                                         ? "a standby that is not a backend"
                                         : describe(missing.getFirst())));

@@ -62,11 +62,11 @@ final class PrimaryProgress {
                             + "')",
                     switch (mode) {
                         case OFF ->
-                                "bring a standby back, or clear synchronous_standby_names and reload to commit without one";
+                                "restore a standby, or clear synchronous_standby_names and reload to commit without a standby";
                         case ON ->
-                                "bring a standby back; pgwatchdog events shows why the primary cannot commit without one";
+                                "restore a standby; pgwatchdog events shows why the primary cannot commit without a standby";
                         case STRICT ->
-                                "bring a standby back, or set replication_synchronous = 'on' to commit without one";
+                                "restore a standby, or set replication_synchronous = 'on' to commit without a standby";
                     });
         }
         return Trouble.NONE;

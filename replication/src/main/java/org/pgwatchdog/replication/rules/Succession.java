@@ -183,7 +183,9 @@ public final class Succession {
         }
         Optional<String> systemId = systemId(reports);
         if (systemId.isEmpty()) {
-            return new Step.Wait("the backends that answer are not copies of one database");
+            return new Step.Wait(
+                    "the backends that answer have different system identifiers, so they are not"
+                            + " replicas of the same database");
         }
         List<Report> copies =
                 reports.stream()
@@ -414,7 +416,7 @@ public final class Succession {
                                 + primary.backend()
                                 + " is a primary, but backend "
                                 + unknown.get().backend()
-                                + " does not answer and may be a later one"
+                                + " does not answer and may be a more recent primary"
                                 + FORCE)
                 : new Step.Attach(primary.backend());
     }
@@ -646,7 +648,7 @@ public final class Succession {
     private Optional<String> excessiveLoss(DataLoss loss) {
         if (planned && loss.bytes() > 0) {
             return Optional.of(
-                    "a switchover must lose nothing, but backend "
+                    "a switchover must not lose data, but backend "
                             + wish.lost()
                             + " has "
                             + DataLoss.size(loss.bytes())

@@ -312,7 +312,7 @@ public final class Upkeep {
                 last.is(State.PRIMARY)
                         ? "it runs as a second primary"
                         : "it has run as a second primary",
-                "save what was written to it, then on its host: pgwatchdog database copy "
+                "save the data that was written to it, then run on its host: pgwatchdog database copy "
                         + backend);
     }
 
@@ -324,7 +324,7 @@ public final class Upkeep {
                     Trouble.needsCopy(
                             Code.OTHER_DATABASE,
                             backend,
-                            "it is another database than the primary, not a copy of it");
+                            "its system identifier differs from the primary's, so it is not a replica of the primary");
             return detachOr(view, Step.REST);
         }
         if (rival && (own.answers() || own.is(State.STARTING))) {
@@ -453,7 +453,7 @@ public final class Upkeep {
                     new Trouble(
                             Code.START_FAILED,
                             "it has been starting for more than " + START.toMinutes() + " minutes",
-                            "see PostgreSQL's log there; if it replays no log: pgwatchdog database copy "
+                            "see its server log; if it is not replaying WAL, run: pgwatchdog database copy "
                                     + backend);
         }
         return source.filter(it -> !cutOff.holds(now, it) && it.systemId().equals(own.systemId()))
@@ -478,7 +478,7 @@ public final class Upkeep {
                     new Trouble(
                             Code.STOPPED,
                             "somebody has shut it down",
-                            "start it, or: pgwatchdog database follow " + backend);
+                            "start it, or run: pgwatchdog database follow " + backend);
         }
         return Step.REST;
     }
@@ -566,7 +566,8 @@ public final class Upkeep {
                 Trouble.needsCopy(
                         Code.LOG_MISSING,
                         backend,
-                        "the primary no longer has the WAL that it needs: its slot was missing, or it was away too long"));
+                        "the primary no longer has the WAL that it needs: its replication slot was"
+                                + " missing, or it was disconnected for too long"));
     }
 
     /// Restarts the server, unless a configuration error would prevent it from starting again.
@@ -583,8 +584,8 @@ public final class Upkeep {
                 warning(own, Code.REPLAY_BLOCKED),
                 new Trouble(
                         Code.NOT_STREAMING,
-                        "it receives nothing from the primary",
-                        "see PostgreSQL's log there; if nothing helps: pgwatchdog database copy "
+                        "it receives no WAL from the primary",
+                        "see its server log; as a last resort, run: pgwatchdog database copy "
                                 + backend));
     }
 
@@ -616,9 +617,9 @@ public final class Upkeep {
         trouble =
                 new Trouble(
                         Code.NOT_SYNCHRONOUS,
-                        "after a failover it will be called "
+                        "after a failover its application_name will be "
                                 + means.name()
-                                + ", and synchronous_standby_names does not have this name",
+                                + ", which is not listed in synchronous_standby_names",
                         "correct backend_application_name"
                                 + backend
                                 + " or synchronous_standby_names");
@@ -653,8 +654,8 @@ public final class Upkeep {
             trouble =
                     new Trouble(
                             Code.NEEDS_REWIND,
-                            "it has writes that the primary never got, and no pgwatchdog runs on its host",
-                            "run there: pgwatchdog database follow " + backend);
+                            "it has WAL that the primary never received, and no pgwatchdog runs on its host",
+                            "run on its host: pgwatchdog database follow " + backend);
         }
         return detachOr(view, means.local() ? Step.REWIND : Step.REST);
     }

@@ -164,7 +164,7 @@ final class SafePromotionTest {
     @Test
     void aSwitchoverLosesNothing() {
         succession.planned();
-        assertThat(reason(next(silent(0), cutOff(1, 1, 499)))).contains("must lose nothing");
+        assertThat(reason(next(silent(0), cutOff(1, 1, 499)))).contains("must not lose data");
     }
 
     @Test
