@@ -5,14 +5,14 @@
 build_program() {
     target="$home/daemon/target"
     mkdir -p "$target" 2>/dev/null && [ -w "$target" ] \
-        || fail "cannot build in $home: $(id -un) may not write there; use a copy of your own"
+        || fail "cannot build in $home: $(id -un) has no write permission there; use your own copy of the source tree"
     command -v mvn >/dev/null 2>&1 || fail "Maven is missing; install it: $(maven_advice)"
     log="$target/build.log"
     {
-        command -v flock >/dev/null 2>&1 && ! flock -n 9 && echo "pgwatchdog: another build is going on; waiting ..." >&2 \
+        command -v flock >/dev/null 2>&1 && ! flock -n 9 && echo "pgwatchdog: another build is in progress; waiting ..." >&2 \
             && flock 9
         if is_stale; then
-            echo "pgwatchdog: building it first: half a minute, and the time for Maven's downloads if they are not here" >&2
+            echo "pgwatchdog: building it first: this takes about half a minute, plus the time for any Maven downloads" >&2
             rm -f "$log"
             : >"$log"
             report_build 9>&- &
@@ -62,12 +62,12 @@ explain_build() {
     if grep -q 'No space left on device' "$log"; then
         echo "the build failed: no space is left on a disk; $(df -hP "$home" | awk 'END { print $4 " are free on " $6 }')"
     elif grep -q 'Permission denied' "$log"; then
-        echo "the build failed: this user may not write or read a file: $(grep -m 1 -oE '[^ ]* .Permission denied.' "$log")"
+        echo "the build failed: this user has no permission to read or write a file: $(grep -m 1 -oE '[^ ]* .Permission denied.' "$log")"
     elif grep -qE 'Could not transfer|Unknown host|Connection refused|Temporary failure in name' "$log"; then
-        echo "Maven cannot download what the build needs; is there a network, or a proxy to name in ~/.m2/settings.xml?"
+        echo "Maven cannot download what the build needs; check the network, or configure a proxy in ~/.m2/settings.xml"
         grep -m 1 -oE 'Could not transfer artifact.*' "$log" | cut -c 1-300
     else
-        echo "the build failed; the whole log is $log"
+        echo "the build failed; the full log is in $log"
         grep -m 10 -E '^\[ERROR\]|^Error' "$log" || tail -n 10 "$log"
     fi
 }

@@ -19,8 +19,8 @@ notify_by_box() {
     notify_find_socket "$@" || return 0
     [ -e "$notify_socket" ] || [ ! -x "${notify_socket%/*}/" ] || notify_end 3 "no pgwatchdog answers on $notify_socket (No\
  such file or directory); start it (systemctl start pgwatchdog, or pgwatchdog run), or if it runs, try as root or as its\
- user. If this pgpool has its own watchdog again (use_watchdog = on), give it back its own failover_command:\
- pgpool.conf.before-pgwatchdog has it"
+ user. If this Pgpool-II uses its built-in watchdog again (use_watchdog = on), restore its original failover_command from\
+ pgpool.conf.before-pgwatchdog"
     notify_put "$@" && notify_await || return 0
     notify_code='' notify_text=''
     { read -r notify_code && IFS= read -r notify_text; } 2>/dev/null <"$notify_name.answer" || :
@@ -230,7 +230,7 @@ notify_await() {
                 || { [ -n "$notify_pid" ] && [ ! -d "/proc/$notify_pid" ]; }; then
             rm "$notify_name.notice" 2>/dev/null && return 1
             [ -e "$notify_name.answer" ] \
-                || notify_end 1 "the daemon ended, or gave no answer in time; see pgwatchdog events"
+                || notify_end 1 "the daemon exited, or did not answer in time; see pgwatchdog events"
         fi
         if [ "$notify_waited" -lt 100 ]; then notify_pause 1; else notify_pause 5; fi
     done

@@ -25,7 +25,7 @@ restart_service() {
         @INVOKE@ try-restart pgwatchdog.service || :
     else
         echo "pgwatchdog: the new version cannot use the configuration, so the old one still runs." >&2
-        echo "Mend what is named above, then: systemctl restart pgwatchdog" >&2
+        echo "Correct the errors shown above, then run: systemctl restart pgwatchdog" >&2
     fi
 }
 
@@ -33,13 +33,13 @@ say_how_to_start() {
     # A copied unit comes before the package's. One that is masked is a link.
     copied=/etc/systemd/system/pgwatchdog.service
     if [ -f "$copied" ] && [ ! -L "$copied" ]; then
-        echo "pgwatchdog is installed, but the service runs what $copied names. To let it run this package:"
+        echo "pgwatchdog is installed, but the service is defined by $copied. To run the program of this package instead:"
         echo "  (cd ${copied%/*} && rm -f pgwatchdog*.service pgwatchdog*.socket) && systemctl daemon-reload"
         echo "  systemctl reenable pgwatchdog && systemctl restart pgwatchdog"
         return 0
     fi
-    echo "pgwatchdog is installed and does not run yet. To prepare it beside the pgpool of this host:"
-    echo "  pgwatchdog setup --edit-pgpool    # then the command that it names; --dry-run only shows what it would do"
+    echo "pgwatchdog is installed and does not run yet. To set it up for the Pgpool-II on this host:"
+    echo "  pgwatchdog setup --edit-pgpool    # then run the command that it prints; --dry-run only shows the changes"
 }
 
 # After a removal: PostgreSQL starts as it did before "pgwatchdog setup" (primary_fencing).
@@ -70,8 +70,8 @@ list_pool_files() {
 say_how_to_go_back() {
     list_pool_files | awk '!seen[$0]++' | while read -r conf; do
         is_set_for_pgwatchdog "$conf" || continue
-        echo "pgwatchdog is removed, but $conf is still set for it: this pgpool promotes no standby when the primary fails."
-        echo "If other hosts still run pgwatchdog, set peer_tls = 'optional' there and reload, or they refuse a built-in watchdog on this host."
+        echo "pgwatchdog was removed, but $conf is still configured for it: this Pgpool-II will not promote a standby when the primary fails."
+        echo "If other hosts still run pgwatchdog, set peer_tls = 'optional' there and reload; otherwise they refuse a built-in watchdog on this host."
         # The newest copy from before pgwatchdog; later ones may be set for it, too.
         # shellcheck disable=SC2012
         before=$(ls -t "$conf".before-pgwatchdog* 2>/dev/null | while read -r copy; do
@@ -83,10 +83,10 @@ say_how_to_go_back() {
         users=${conf%/*}/pcp.conf
         grep -q '^pgwatchdog:' "$users" 2>/dev/null && login=" && sed -i /^pgwatchdog:/d $users" || login=''
         if [ -n "$before" ]; then
-            echo "To go back:  cp -p $before $conf$login    # then restart pgpool"
-            echo "The copy is of $(date -r "$before" +%F). What was changed since is not in it:  diff $before $conf"
+            echo "To go back:  cp -p $before $conf$login    # then restart Pgpool-II"
+            echo "The copy dates from $(date -r "$before" +%F) and does not contain later changes. To see them:  diff $before $conf"
         else
-            echo "Put your own failover_command, health check and use_watchdog back, and restart pgpool."
+            echo "Restore your original failover_command, health check and use_watchdog settings, and restart Pgpool-II."
         fi
     done
 }

@@ -7,7 +7,7 @@ state_is_readable() {
             '' | *[!0-9]*) ;; # Damaged: the daemon says so, and starts without it.
             *)
                 if [ "$form" -gt @VOTES_FORM@ ]; then
-                    echo "pgwatchdog: $votes was written by a newer version (form $form), which this one cannot" >&2
+                    echo "pgwatchdog: $votes was written by a newer version (format $form), which this one cannot" >&2
                     echo "read. Keep that version, or stop the service and delete /var/lib/pgwatchdog first." >&2
                     return 1
                 fi

@@ -25,9 +25,9 @@ Recommends: sudo
 %description
 pgwatchdog runs beside each Pgpool-II, elects a leader, gives it the virtual IP
 and moves both when the leader fails. It speaks the watchdog protocol of
-Pgpool-II, so its cluster may have native members, in any mix.
+Pgpool-II, so a cluster can mix pgwatchdog nodes and built-in watchdogs.
 
-It brings its own Java runtime.
+It includes its own Java runtime.
 
 %install
 cp -al @ROOT@/. %{buildroot}/

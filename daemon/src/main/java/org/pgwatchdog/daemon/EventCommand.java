@@ -84,7 +84,7 @@ final class EventCommand implements Consumer<HistoryEntry>, AutoCloseable {
 
     private synchronized @Nullable HistoryEntry next() {
         if (leftOut > 0) {
-            LOG.warn("{} is too slow: {} events were left out", NAME, leftOut);
+            LOG.warn("{} is too slow: {} events were skipped", NAME, leftOut);
             leftOut = 0;
         }
         HistoryEntry event = waiting.pollFirst();

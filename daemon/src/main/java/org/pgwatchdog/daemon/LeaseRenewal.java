@@ -49,7 +49,7 @@ final class LeaseRenewal {
         try {
             lease.get().ifPresent(vip.get()::renew);
         } catch (RuntimeException fault) { // The next renewal may succeed.
-            LOG.error("renewing the lease of the virtual IP broke", fault);
+            LOG.error("could not renew the lease of the virtual IP", fault);
         }
     }
 }

@@ -49,12 +49,14 @@ final class LegacyPool {
                     operation.request().kind()
                             + " of backends "
                             + operation.request().backendIds()
-                            + " is not carried out here: bridge_mode is 'off'");
+                            + " is not executed on this node, because bridge_mode is 'off'");
             wanted.commands().forEach(lock -> done(operation.id(), lock));
             core.accept(
                     new LegacyEvent.Shared(
                             new Event.FailoverEnded(
-                                    operation.id(), Optional.empty(), "no bridge here")));
+                                    operation.id(),
+                                    Optional.empty(),
+                                    "the bridge is off on this node")));
             return;
         }
         if (wanted.commands().isEmpty()) {

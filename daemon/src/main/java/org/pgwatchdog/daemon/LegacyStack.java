@@ -233,7 +233,7 @@ final class LegacyStack implements ProtocolStack {
     public CompletableFuture<byte[]> ask(NodeId peer, byte[] question) {
         return CompletableFuture.failedFuture(
                 new IOException(
-                        "nodes with watchdog_protocol = '3' do not ask each other; ask there"));
+                        "nodes with watchdog_protocol = '3' cannot query each other; run the command on that node"));
     }
 
     /// Changes the keys. Other settings of this protocol cannot change at run time, because the peers would have to

@@ -42,7 +42,7 @@ final class NodeBridge implements AutoCloseable {
         LocalPgpoolProbe local = new LocalPgpoolProbe(LifecheckWiring.localOf(settings));
         gate = ClientGate.of(settings, secrets, node, local::isStopped);
         pool = off ? Optional.empty() : Optional.of(new BridgedPool(settings, secrets, node));
-        tools = pool.map(one -> new RetryingListener("its pcp tools", one::open, node.notices()));
+        tools = pool.map(one -> new RetryingListener("its PCP service", one::open, node.notices()));
         spool =
                 settings.bridge().mode() == BridgeSettings.Mode.RELAY
                         ? Optional.of(
@@ -57,7 +57,8 @@ final class NodeBridge implements AutoCloseable {
 
     /// PostgreSQL on this host has ended, and nobody has stopped it.
     void serverDied(int backend) {
-        pool.ifPresent(one -> one.serverDied(backend, "PostgreSQL has died on its host"));
+        pool.ifPresent(
+                one -> one.serverDied(backend, "PostgreSQL has exited unexpectedly on its host"));
     }
 
     /// Has a listener called when the primary's host is found silent.

@@ -64,8 +64,10 @@ record NodeListeners(
     static String remedy(Path socket) {
         Path directory = socket.toAbsolutePath().getParent();
         return Files.isWritable(directory)
-                ? "is a pgpool with use_watchdog = on, or another pgwatchdog, running on this host?"
-                : "this process must be able to write to " + directory + ", as pgpool's user is";
+                ? "is Pgpool-II with use_watchdog = on, or another pgwatchdog, running on this host?"
+                : "this process must have write access to "
+                        + directory
+                        + ", like the user of Pgpool-II";
     }
 
     @Override

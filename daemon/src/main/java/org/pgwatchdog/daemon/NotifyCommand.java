@@ -115,8 +115,8 @@ final class NotifyCommand {
             err.println(
                     "pgwatchdog notify: "
                             + nobody.getMessage()
-                            + ". If this pgpool has its own watchdog again (use_watchdog = on), give it back its own"
-                            + " failover_command: pgpool.conf.before-pgwatchdog has it");
+                            + ". If this Pgpool-II uses its built-in watchdog again (use_watchdog = on),"
+                            + " restore its original failover_command from pgpool.conf.before-pgwatchdog");
             return 3;
         } catch (IOException failed) {
             err.println("pgwatchdog notify: " + failed.getMessage());

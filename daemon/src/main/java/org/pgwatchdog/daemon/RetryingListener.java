@@ -43,9 +43,9 @@ final class RetryingListener implements AutoCloseable {
             notices.tell(
                     CODE,
                     NoticeLevel.WARN,
-                    "this node works without "
+                    "this node runs without "
                             + what
-                            + " until their port is free: "
+                            + " until the port is free: "
                             + taken.getMessage());
             attempts.startAfter(PAUSE);
         }

@@ -23,7 +23,8 @@ record UnbridgedPool(NoticeLog log) implements LocalPool {
 
     @Override
     public void failoverAnswered(long ticket, FailoverResult result) {
-        throw new IllegalStateException("nobody asked for the failover with ticket " + ticket);
+        throw new IllegalStateException(
+                "the failover with ticket " + ticket + " was not requested");
     }
 
     @Override
@@ -34,7 +35,7 @@ record UnbridgedPool(NoticeLog log) implements LocalPool {
         tell(
                 NoticeCode.BACKENDS_SYNCED,
                 NoticeLevel.INFO,
-                "the leader's backend status is not passed to the local pgpool, because bridge_mode is 'off'");
+                "the leader's backend status is not passed to the local Pgpool-II, because bridge_mode is 'off'");
     }
 
     @Override
@@ -43,9 +44,7 @@ record UnbridgedPool(NoticeLog log) implements LocalPool {
         tell(
                 NoticeCode.FAILOVER_DECIDED,
                 NoticeLevel.WARN,
-                "decided: "
-                        + request.inWords()
-                        + "; not carried out, because bridge_mode is 'off'");
+                "decided: " + request.inWords() + "; not executed, because bridge_mode is 'off'");
     }
 
     @Override
@@ -68,9 +67,9 @@ record UnbridgedPool(NoticeLog log) implements LocalPool {
                 NoticeLevel.WARN,
                 "node "
                         + from
-                        + " orders "
+                        + " requested "
                         + command.name()
-                        + "; not carried out, because bridge_mode is 'off'");
+                        + "; not executed, because bridge_mode is 'off'");
     }
 
     private void tell(NoticeCode code, NoticeLevel level, String text) {

@@ -32,10 +32,9 @@ final class UnguardedPools {
                         .map(node -> "node " + node.id() + " (" + node.address().host() + ")")
                         .collect(Collectors.joining(", "));
         return Optional.of(
-                "online recovery did not start: pgpool still serves clients on "
+                "online recovery did not start: Pgpool-II still serves clients on "
                         + names
-                        + ", where no watchdog could hold them back; start the watchdog there, or stop that"
-                        + " pgpool");
+                        + ", where no watchdog is running to block them; start the watchdog there, or stop that Pgpool-II");
     }
 
     private static boolean answersClients(NodeAddress node) {

@@ -32,7 +32,7 @@ class ControlHandlerTest {
                             new HookNode(1, "db1", 5432, ""), HookNode.NONE, 0, HookNode.NONE),
                     false);
 
-    private static final String UNGUARDED = "pgpool still serves clients on node 2";
+    private static final String UNGUARDED = "Pgpool-II still serves clients on node 2";
 
     private final List<RecoveryPhase> phases = new ArrayList<>();
     private final List<HookNotice> noticed = new ArrayList<>();

@@ -81,7 +81,7 @@ class HostEndingDaemonTest {
         assertThat(events(0, "SWITCHOVER"))
                 .anyMatch(text ->
                         text.startsWith(
-                                "switchover to node 1: AWS takes this Spot Instance back: terminate"))
+                                "switchover to node 1: AWS is reclaiming this Spot Instance: terminate"))
                 .noneMatch(text -> text.contains("operator"));
 
         // The second has nobody to hand over to, so it keeps the address.

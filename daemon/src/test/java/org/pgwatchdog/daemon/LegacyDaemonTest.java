@@ -125,7 +125,7 @@ class LegacyDaemonTest {
                 .contains("Votes:")
                 .doesNotContain("consent")
                 .contains("Nodes that did not answer:")
-                .contains("do not ask each other");
+                .contains("cannot query each other");
 
         nodes.start(old);
         await().atMost(LIMIT).until(() -> nodes.roleOf(old).equals("standby"));

@@ -16,7 +16,7 @@ class NodeListenersTest {
         // Nobody can write there, not even root.
         Path missing = directory.resolve("missing");
         assertThat(NodeListeners.remedy(missing.resolve("socket")))
-                .contains("write to " + missing)
+                .contains("write access to " + missing)
                 .doesNotContain("another pgwatchdog");
     }
 }

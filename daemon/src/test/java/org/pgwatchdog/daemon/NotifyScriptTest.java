@@ -328,7 +328,7 @@ class NotifyScriptTest {
                         new NotifyShell.Result(
                                 1,
                                 "",
-                                "pgwatchdog notify: the daemon ended, or gave no answer in time;"
+                                "pgwatchdog notify: the daemon exited, or did not answer in time;"
                                         + " see pgwatchdog events\n"));
     }
 

@@ -34,8 +34,8 @@ final class RetryingListenerTest {
         port.open();
         assertThat(history.entries().stream().map(HistoryEntry::text))
                 .containsExactly(
-                        "this node works without its status page until their port is free:"
-                                + " cannot listen on 127.0.0.1:9900");
+                        "this node runs without its status page until the port is free: cannot listen"
+                                + " on 127.0.0.1:9900");
         taken.set(false);
         await().atMost(RetryingListener.PAUSE.plusSeconds(20)).until(() -> opened.get() == 1);
         await().until(() -> history.entries().size() == 2);

@@ -140,7 +140,7 @@ choose_role() {
         return 0
     fi
     if cat "$state"/backend-*.restarting 2>/dev/null | grep -qxF "$data"; then
-        echo "pgwatchdog was restarting this server as a standby: PostgreSQL starts as one"
+        echo "pgwatchdog was restarting this server as a standby, so PostgreSQL starts as a standby"
         mark_standby "$data" ""
         return
     fi
@@ -158,11 +158,11 @@ choose_role() {
     fi
     case $(systemctl is-enabled pgwatchdog.service 2>/dev/null) in
         disabled | masked)
-            echo "pgwatchdog is disabled: PostgreSQL starts as a primary, even if another server is one now"
+            echo "pgwatchdog is disabled: PostgreSQL starts as a primary, even if another server is the primary now"
             exit 0
             ;;
     esac
-    echo "PostgreSQL starts as a standby, until pgwatchdog knows that no other server has replaced it"
+    echo "PostgreSQL starts as a standby, until pgwatchdog has verified that no other server has replaced it"
     hold_back "$data"
 }
 
@@ -191,10 +191,10 @@ guard() {
             fi
             found=yes
             signal_children -STOP
-            [ -n "$suspended" ] || echo "pgwatchdog has ended: suspended the primary PostgreSQL in $data"
+            [ -n "$suspended" ] || echo "pgwatchdog has exited: suspended the primary PostgreSQL server in $data"
             if [ -n "$ending" ] || is_to_stop "$data"; then
                 end_server "$data"
-                echo "ended the suspended PostgreSQL in $data"
+                echo "terminated the suspended PostgreSQL server in $data"
             fi
         done
         [ -n "$found" ] || exit 0

@@ -288,7 +288,7 @@ class PackageIT {
                         machines.get(0).run(INSTALLATION, "dpkg", "-r", "pgwatchdog"))) {
             assertThat(removal.orThrow().output())
                     .contains(
-                            "promotes no standby",
+                            "will not promote a standby",
                             "peer_tls = 'optional'",
                             "To go back:  cp -p /etc/");
         }

@@ -44,10 +44,9 @@ final class BackendWarnings {
                         + switch (failure.kind()) {
                             case PASSING -> " answers, but is starting up or shutting down: ";
                             case REFUSES ->
-                                    " answers, but refuses the health check's login, which is no reason for a"
-                                            + " failover: ";
+                                    " answers, but refuses the health check's login, which does not cause a failover: ";
                             case DOWN, UNSEEN ->
-                                    " cannot be checked from this node, which is no reason for a failover: ";
+                                    " cannot be checked from this node, which does not cause a failover: ";
                         };
         tell("health check of backend " + id, text + failure.reason());
     }
@@ -60,7 +59,7 @@ final class BackendWarnings {
     /// Handles the result of asking a backend for its role.
     void asked(BackendSighting sighting) {
         int id = sighting.id();
-        String subject = "question for the role of backend " + id;
+        String subject = "role query on backend " + id;
         Optional<ProbeOutcome.Failed> silence =
                 sighting.problem().filter(ProbeOutcome.Failed::timedOut);
         if (silence.isPresent()) {
@@ -72,7 +71,7 @@ final class BackendWarnings {
                                 + id
                                 + " does not answer: "
                                 + silence.get().reason()
-                                + ". It stays in use until a health check gives it up"
+                                + ". It stays in use until a health check marks it as down"
                                 + " (health_check_timeout, health_check_max_retries)");
             }
             return;
@@ -91,18 +90,20 @@ final class BackendWarnings {
                     subject,
                     "backend "
                             + id
-                            + " refuses sr_check_user and is asked for its role as health_check_user: "
+                            + " refuses sr_check_user, so its role is queried as health_check_user: "
                             + reason);
         } else if (refusal.get().kind() == FailureKind.REFUSES) {
             tell(
                     subject,
                     "backend "
                             + id
-                            + " refuses sr_check_user, so a failover cannot find out whether it is the new"
+                            + " refuses sr_check_user, so a failover cannot determine whether it is the new"
                             + " primary; correct sr_check_user and sr_check_password: "
                             + reason);
         } else {
-            tell(subject, "backend " + id + " cannot be asked for its role now: " + reason);
+            tell(
+                    subject,
+                    "the role of backend " + id + " cannot be queried at the moment: " + reason);
         }
     }
 
@@ -121,9 +122,8 @@ final class BackendWarnings {
                     subject,
                     "backend "
                             + id
-                            + " receives nothing from the primary: clients read old rows there, and all that"
-                            + " is written now is lost if it becomes the primary; pgwatchdog doctor has the"
-                            + " remedy");
+                            + " receives no WAL from the primary: clients read stale data there, and current"
+                            + " writes will be lost if it is promoted; run pgwatchdog doctor for advice");
         }
     }
 
@@ -139,8 +139,8 @@ final class BackendWarnings {
                     CODE,
                     NoticeLevel.INFO,
                     subject.startsWith("replication")
-                            ? subject + " goes on"
-                            : "the " + subject + " is answered");
+                            ? subject + " has resumed"
+                            : "the " + subject + " succeeds again");
         }
     }
 }

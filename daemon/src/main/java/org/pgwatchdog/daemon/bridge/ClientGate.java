@@ -156,7 +156,7 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
         try {
             worker.execute(work);
         } catch (RejectedExecutionException _) {
-            LOG.debug("clients are neither held back nor admitted, because this node is stopping");
+            LOG.debug("clients are neither blocked nor admitted, because this node is stopping");
         }
     }
 
@@ -164,16 +164,15 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
         if (!door.pgpool()) {
             tell(
                     NoticeLevel.INFO,
-                    "a peer begins the second stage of online recovery; agreed: there is no pgpool"
-                            + " here (local_pgpool is off), and so no client to hold back");
+                    "accepted a peer's request for the second stage of online recovery: this node"
+                            + " has no Pgpool-II (local_pgpool is off), so there are no clients to block");
             return true;
         }
         if (door.commands().recoveryBegin().isEmpty()) {
             return refuse(
-                    "every pgpool must hold back its clients during the second stage, and "
+                    "every Pgpool-II must block its clients during the second stage, but "
                             + BEGIN
-                            + " is not set here; set it, or stop the pgpool of this node and"
-                            + " pgwatchdog for the time of the recovery");
+                            + " is not set on this node; set it, or stop Pgpool-II and pgwatchdog on this node during the recovery");
         }
         var time = new TimeLimit(door.patience());
         open = false;
@@ -190,8 +189,8 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
         }
         tell(
                 NoticeLevel.INFO,
-                "a peer begins the second stage of online recovery; agreed: this pgpool has no client"
-                        + " and gets none");
+                "accepted a peer's request for the second stage of online recovery: this"
+                        + " Pgpool-II has no clients and accepts no new ones");
         return true;
     }
 
@@ -212,13 +211,14 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
             }
             last =
                     outcome instanceof PcpOutcome.Done<Integer>(Integer number)
-                            ? number + " clients are in still; see client_idle_limit_in_recovery"
+                            ? number
+                                    + " clients are still connected; see client_idle_limit_in_recovery"
                             : outcome.line();
             if (!Waits.sleep(LOOK)) {
-                return Optional.of("this node ends");
+                return Optional.of("this node is stopping");
             }
         }
-        return Optional.of(orders.get() == order ? last : "it has ended");
+        return Optional.of(orders.get() == order ? last : "the recovery has ended");
     }
 
     private void open() {
@@ -234,8 +234,7 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
         if (!open) {
             tell(
                     NoticeLevel.ERROR,
-                    "clients may still be kept from this pgpool; 'pgwatchdog recovery end --force'"
-                            + " tries again: "
+                    "this Pgpool-II may still block clients; to try again, run 'pgwatchdog recovery end --force': "
                             + CommandRunner.describe(command, outcome));
         }
     }
@@ -252,7 +251,7 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
             if (looks == 0 && time.spent()) {
                 tell(
                         NoticeLevel.WARN,
-                        "clients are admitted again, though pgpool has not attached all backends in "
+                        "clients are admitted again, although Pgpool-II has not attached all backends within "
                                 + ATTACH_MAX.toSeconds()
                                 + " s: see pcp_node_info and pgwatchdog status");
                 return true;

@@ -109,8 +109,8 @@ final class FollowGuard implements HookAccess {
         return !ending.succeeded() && watch.join()
                 ? gone(
                         call,
-                        "was ended",
-                        ". If the backend is stopped now, start it: it can take over")
+                        "was terminated",
+                        ". If the backend is stopped now, start it so that it can be promoted")
                 : ending;
     }
 
@@ -135,7 +135,7 @@ final class FollowGuard implements HookAccess {
                         + what
                         + ": the new primary, backend "
                         + call.newMain()
-                        + ", is gone, and the command would delete the backend's data"
+                        + ", is down, and the command would delete the backend's data"
                         + advice);
     }
 }

@@ -165,6 +165,7 @@ record PcpService(
                         answer.done()
                                 ? new Reply.Given<>(new PcpAccepted())
                                 : new Reply.Declined<>(
-                                        "failed: the cluster has not done it", answer.text()));
+                                        "failed: the cluster did not complete the request",
+                                        answer.text()));
     }
 }

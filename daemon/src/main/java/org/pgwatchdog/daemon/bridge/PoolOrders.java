@@ -30,7 +30,7 @@ record PoolOrders(Optional<PcpClient> pcp, NoticeLog notices, BridgedPool.Orders
                             + from
                             + " is ignored, because "
                             + COMMANDS_MAX
-                            + " earlier ones have not ended");
+                            + " earlier commands have not finished");
         }
     }
 
@@ -45,7 +45,7 @@ record PoolOrders(Optional<PcpClient> pcp, NoticeLog notices, BridgedPool.Orders
             case ClusterCommand.SHUTDOWN -> {
                 PcpRequest.StopMode mode = modeOf(command);
                 tellPool(command, client -> client.stop(mode, PcpRequest.Scope.LOCAL));
-                self.stop("node " + from + " shuts the cluster down");
+                self.stop("node " + from + " requested a shutdown of the cluster");
             }
             default -> {
                 // APPLY_LOCK_ON_STANDBY needs no action, because this node never searches for a
@@ -71,7 +71,7 @@ record PoolOrders(Optional<PcpClient> pcp, NoticeLog notices, BridgedPool.Orders
                     CODE,
                     NoticeLevel.WARN,
                     command.name()
-                            + " is not passed to the local pgpool, because bridge_pcp_user is not set");
+                            + " is not passed to the local Pgpool-II, because bridge_pcp_user is not set");
             return;
         }
         PcpOutcome<PcpAccepted> outcome = call.apply(pcp.get());
@@ -79,6 +79,6 @@ record PoolOrders(Optional<PcpClient> pcp, NoticeLog notices, BridgedPool.Orders
         notices.tell(
                 CODE,
                 done ? NoticeLevel.INFO : NoticeLevel.WARN,
-                command.name() + " on the local pgpool: " + outcome.line());
+                command.name() + " on the local Pgpool-II: " + outcome.line());
     }
 }

@@ -131,7 +131,7 @@ final class MonitorLoop {
     /// Waits a short time for the end of a loop that was stopped.
     void awaitEnd() {
         if (watch.outlasts(END_LIMIT)) {
-            LOG.warn("a monitor does not end: method={}", method());
+            LOG.warn("a monitor did not stop: method={}", method());
         }
     }
 

@@ -45,7 +45,7 @@ final class Readiness {
                         notices.tell(
                                 CODE, NoticeLevel.WARN, "the virtual IP is not ready: " + one));
         if (now.isEmpty() && !before.isEmpty()) {
-            notices.tell("VIP_READY", NoticeLevel.INFO, "the virtual IP is ready to be raised");
+            notices.tell("VIP_READY", NoticeLevel.INFO, "the virtual IP is ready to be assigned");
         }
         checksInVain.merge(method, 1, Integer::sum);
         if (found.isEmpty()) {

@@ -49,7 +49,9 @@ final class Announcements {
             case ApiResult.Done<String>(String text) -> texts.put(path, text);
             case ApiResult.Failed<String>(ApiFault fault) -> {
                 if (fault.kind() != FaultKind.NOT_FOUND) {
-                    LOG.debug("cannot find out whether AWS will end this host: {}", fault.text());
+                    LOG.debug(
+                            "could not determine whether AWS will terminate this host: {}",
+                            fault.text());
                     return false;
                 }
                 texts.remove(path);

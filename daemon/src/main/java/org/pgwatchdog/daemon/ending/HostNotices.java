@@ -68,7 +68,7 @@ final class HostNotices {
         return new HostNotice(
                 HostNotice.Grade.ENDS,
                 SPOT,
-                "AWS takes this Spot Instance back: "
+                "AWS is reclaiming this Spot Instance: "
                         + member(json, "action", "interruption")
                         + " at "
                         + member(json, "time", "an unknown time"));
@@ -79,7 +79,7 @@ final class HostNotices {
         return new HostNotice(
                 HostNotice.Grade.MAY_END,
                 REBALANCE + " " + noticed,
-                "AWS recommends to leave this Spot Instance, which may soon be taken back (since "
+                "AWS recommends moving off this Spot Instance, which may soon be reclaimed (since "
                         + noticed
                         + ")");
     }
@@ -88,7 +88,8 @@ final class HostNotices {
         return new HostNotice(
                 HostNotice.Grade.ENDS,
                 LIFECYCLE,
-                "the Auto Scaling group ends this instance: target lifecycle state " + state);
+                "the Auto Scaling group is terminating this instance: target lifecycle state "
+                        + state);
     }
 
     private static List<HostNotice> scheduled(String text, Instant now) {

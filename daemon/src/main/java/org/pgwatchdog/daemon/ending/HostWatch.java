@@ -77,7 +77,8 @@ public final class HostWatch implements AutoCloseable {
     }
 
     private void stopped() {
-        node.standingAside().set(false, "no longer watching whether AWS is about to end this host");
+        node.standingAside()
+                .set(false, "no longer watching whether AWS is about to terminate this host");
     }
 
     /// Checks once, acts on the result, and sets the time until the next check.
@@ -115,22 +116,22 @@ public final class HostWatch implements AutoCloseable {
                     .tell(
                             "HOST_STAYS",
                             NoticeLevel.INFO,
-                            "AWS no longer announces an end of this host");
+                            "AWS no longer announces the termination of this host");
             toldId = "";
             toldText = "";
         }
-        node.standingAside().set(false, "this host stays");
+        node.standingAside().set(false, "no termination of this host is announced");
     }
 
     private void consider(HostNotice notice) {
         if (notice.grade() == HostNotice.Grade.LATER) {
-            node.standingAside().set(false, "this host stays for now");
+            node.standingAside().set(false, "the termination of this host is not imminent");
             tell(
                     notice,
                     NoticeLevel.INFO,
-                    "; leadership is handed over "
+                    "; leadership will be handed over "
                             + HostNotices.AHEAD.toMinutes()
-                            + " minutes before");
+                            + " minutes before that time");
             return;
         }
         Optional<HostTerminationPolicy.Place> place =
@@ -161,7 +162,9 @@ public final class HostWatch implements AutoCloseable {
                                                     + refusal.text()));
         }
         node.standingAside()
-                .set(step.standAside(), step.standAside() ? notice.text() : "no other node leads");
+                .set(
+                        step.standAside(),
+                        step.standAside() ? notice.text() : "no other node is the leader");
     }
 
     private void tell(HostNotice notice, NoticeLevel level, String consequence) {

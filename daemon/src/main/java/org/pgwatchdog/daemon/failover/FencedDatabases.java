@@ -132,12 +132,12 @@ public final class FencedDatabases
                 guard = startGuard(started);
             }
             if (!looked.await(FIRST_LOOK_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("still checking which databases of this host are primaries");
+                LOG.warn("still checking which PostgreSQL servers of this host are primaries");
             }
         } catch (UncheckedIOException e) {
             LOG.error(
-                    "primary_fencing does not work, because state_dir cannot be written:"
-                            + " an old primary on this host could accept writes beside a new one",
+                    "primary_fencing does not work, because state_dir cannot be written: an old"
+                            + " primary on this host could accept writes at the same time as a new primary",
                     e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -418,7 +418,7 @@ public final class FencedDatabases
         return switch (outcome) {
             case Outcome.RunsAsStandby _ -> "it runs as a standby";
             case Outcome.Stopped _ -> "it is stopped, and will start as a standby";
-            case Outcome.Suspended(var reason) -> "it is suspended, but not ended: " + reason;
+            case Outcome.Suspended(var reason) -> "it is suspended, but not terminated: " + reason;
             case Outcome.Failed(var reason) -> reason;
         };
     }
@@ -458,7 +458,7 @@ public final class FencedDatabases
 
     private Optional<String> objectionToResuming(int backend) {
         if (forgetIfOutdated(backend)) {
-            return Optional.of("it has followed a later primary since it was one");
+            return Optional.of("it has followed a more recent primary in the meantime");
         }
         return mayResume.test(backend)
                 ? Optional.empty()

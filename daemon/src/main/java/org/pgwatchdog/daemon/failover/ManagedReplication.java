@@ -85,7 +85,7 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
                                             order.backend(),
                                             "the node of backend "
                                                     + order.backend()
-                                                    + " does not know node "
+                                                    + " does not recognize node "
                                                     + peer
                                                     + " as its leader"))
                             : answer(order);

@@ -67,7 +67,7 @@ public final class RolePassword {
                 throw new IOException("the health checks log in as " + plan.user() + UPDATE_ROLES);
             }
             if (!Files.isWritable(file())) {
-                throw new IOException("the user of the service cannot write " + file());
+                throw new IOException("the service user cannot write " + file());
             }
             for (ReplicationPlan.Member member : plan.members()) {
                 if (!cluster.hasDaemon(member.backend())) {

@@ -109,7 +109,7 @@ public final class OwnFiles {
                     .filter(words -> words.length > 4)
                     .map(words -> words[4])
                     .findFirst()
-                    .orElseThrow(() -> new IOException("/proc/self/status names no user"));
+                    .orElseThrow(() -> new IOException("/proc/self/status contains no user ID"));
         }
     }
 }

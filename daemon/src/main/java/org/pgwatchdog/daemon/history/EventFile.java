@@ -187,7 +187,7 @@ final class EventFile implements AutoCloseable {
             }
         }
         if (damaged > 0) {
-            problems.add(damaged + " damaged lines of " + one + " are left out");
+            problems.add(damaged + " damaged lines of " + one + " were skipped");
         }
     }
 

@@ -135,7 +135,7 @@ public final class EventStore implements AutoCloseable {
             if (!failing) {
                 failing = true;
                 problems.accept(
-                        "events cannot be kept for the next start: "
+                        "events cannot be saved for the next start: "
                                 + file.path()
                                 + ": "
                                 + failed

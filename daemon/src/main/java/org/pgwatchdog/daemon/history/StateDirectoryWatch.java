@@ -72,8 +72,7 @@ public final class StateDirectoryWatch implements AutoCloseable {
                     NoticeLevel.WARN,
                     "cannot write to state_dir: "
                             + problem
-                            + "; make room on its disk, or correct its owner. Until then this node may be unable to"
-                            + " vote");
+                            + "; free some space on its disk, or correct its owner. Until then this node may be unable to vote");
         }
     }
 

@@ -22,13 +22,13 @@ public record JsonIn(JsonObject members) {
         try {
             return of(JsonParser.parseString(line));
         } catch (JsonParseException bad) {
-            throw new IllegalArgumentException("this is no valid JSON object", bad);
+            throw new IllegalArgumentException("this is not a valid JSON object", bad);
         }
     }
 
     public static JsonIn of(JsonElement json) {
         if (!(json instanceof JsonObject object)) {
-            throw new IllegalArgumentException("this is no valid JSON object");
+            throw new IllegalArgumentException("this is not a valid JSON object");
         }
         return new JsonIn(object);
     }
@@ -38,9 +38,9 @@ public record JsonIn(JsonObject members) {
     }
 
     public List<String> texts(String name) {
-        List<JsonElement> all = member(name, JsonArray.class, "list of texts").asList();
+        List<JsonElement> all = member(name, JsonArray.class, "list of strings").asList();
         if (!all.stream().allMatch(JsonElement::isJsonPrimitive)) {
-            throw misfit(name, "list of texts");
+            throw misfit(name, "list of strings");
         }
         return all.stream().map(JsonElement::getAsString).toList();
     }
@@ -80,7 +80,7 @@ public record JsonIn(JsonObject members) {
         }
         if (moment.isBefore(Instant.EPOCH)
                 || moment.isAfter(Instant.ofEpochMilli(HybridTime.MILLIS_MAX))) {
-            throw new IllegalArgumentException("nothing happened at " + moment);
+            throw new IllegalArgumentException("timestamp out of range: " + moment);
         }
         return moment;
     }
@@ -110,7 +110,8 @@ public record JsonIn(JsonObject members) {
 
     private IllegalArgumentException misfit(String name, String kind) {
         String value = String.valueOf(members.get(name));
-        return new IllegalArgumentException("\"" + name + "\": " + value + " is no " + kind);
+        return new IllegalArgumentException(
+                "\"" + name + "\": " + value + " is not a valid " + kind);
     }
 
     /// Takes `1.0`, too, but only then uses `BigDecimal`, whose first use would delay the start.

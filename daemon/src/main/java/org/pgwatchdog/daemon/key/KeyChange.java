@@ -144,8 +144,9 @@ public record KeyChange(
         }
         if (states.stream().anyMatch(KeyState::usesCheckRole)) {
             lines.add(
-                    "Pgpool-II's checks keep their unprivileged role, whose password comes from the old key."
-                            + " To replace that role too, run pgwatchdog setup --update-roles on each host.");
+                    "Pgpool-II's checks keep their unprivileged role, whose password is derived"
+                            + " from the old key. To replace that role too, run pgwatchdog setup"
+                            + " --update-roles on each host.");
         }
         return String.join("\n", lines);
     }

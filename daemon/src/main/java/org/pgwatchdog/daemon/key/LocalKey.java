@@ -69,7 +69,7 @@ public final class LocalKey implements AutoCloseable {
     /// @throws IOException with the obstacle and its remedy
     KeyState take(KeyStep step, String key) throws IOException {
         if (!Waits.until(TURN, Duration.ofMillis(20), lock::tryLock)) {
-            throw new IOException("another step of a key change has not ended");
+            throw new IOException("another step of a key change has not finished");
         }
         try {
             Path file = file();
@@ -127,7 +127,7 @@ public final class LocalKey implements AutoCloseable {
                                         "wd_authkey is not in a file of its own; run pgwatchdog setup --authkey"
                                                 + " there, and enter the current key"));
         if (!Files.isWritable(file)) {
-            throw new IOException("the user of the service cannot write " + file);
+            throw new IOException("the service user cannot write " + file);
         }
         return file;
     }

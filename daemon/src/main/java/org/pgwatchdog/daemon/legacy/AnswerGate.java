@@ -103,7 +103,7 @@ final class AnswerGate {
             core.accept(
                     one instanceof LegacyEvent.Answered(var exchange, _)
                             ? new LegacyEvent.AskFailed(
-                                    exchange, failure, "it has not proved wd_authkey")
+                                    exchange, failure, "it has not authenticated with wd_authkey")
                             : one);
         }
     }

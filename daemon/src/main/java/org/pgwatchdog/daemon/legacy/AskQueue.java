@@ -40,7 +40,7 @@ final class AskQueue {
         }
         exchange.fail(
                 taken ? Failure.SILENT : Failure.UNREACHABLE,
-                "nothing within " + exchange.ask().limit().toMillis() + " ms");
+                "no response within " + exchange.ask().limit().toMillis() + " ms");
     }
 
     /// Handles a sent request. If its answer may take long, the next request does not wait for it.

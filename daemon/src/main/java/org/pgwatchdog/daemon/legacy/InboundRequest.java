@@ -106,17 +106,17 @@ final class InboundRequest extends SimpleChannelInboundHandler<byte[]> {
         switch (phase) {
             case READING -> {
                 if (nowNanos - openedNanos > REQUEST_TIMEOUT.toNanos()) {
-                    close("no whole request in time");
+                    close("timed out waiting for a complete request");
                 }
             }
             case ASKED -> {
                 if (nowNanos - openedNanos > answerNanos) {
-                    close("no answer in time");
+                    close("timed out waiting for the response");
                 }
             }
             case DONE -> {
                 if (nowNanos - doneNanos > LINGER.toNanos()) {
-                    close("the peer does not take the answer");
+                    close("the peer does not read the response");
                 }
             }
         }

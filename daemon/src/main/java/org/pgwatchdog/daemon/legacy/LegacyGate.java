@@ -48,13 +48,13 @@ final class LegacyGate {
 
     private static String reasonOf(LegacySignature signature) {
         return signature == LegacySignature.MISSING
-                ? "its request has no hash: wd_authkey is set here, and not there"
-                : "its hash does not fit: compare wd_authkey and wd_auth_method";
+                ? "its request has no hash: wd_authkey is set on this node, but not on that node"
+                : "its hash does not match: compare wd_authkey and wd_auth_method";
     }
 
     private static String reasonOf(Verdict verdict) {
         return verdict == Verdict.REPEATED
-                ? "a request that was served before was sent again"
-                : "its send time is too far from this host's clock: an old packet, or the clocks differ";
+                ? "a request that was already processed was received again"
+                : "its send time is too far from this host's clock: the packet is old, or the clocks differ";
     }
 }

@@ -88,7 +88,7 @@ final class LegacyListener implements InboundRequest.Owner {
         }
         for (InboundRequest one : List.copyOf(open.values())) {
             if (one.phase() != InboundRequest.Phase.DONE) {
-                one.close("this node ends");
+                one.close("this node is stopping");
             }
         }
     }

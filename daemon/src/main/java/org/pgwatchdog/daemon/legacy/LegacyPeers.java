@@ -138,7 +138,7 @@ public final class LegacyPeers implements AutoCloseable, OutboundExchange.Owner 
 
     private void tell(LegacyEvent outcome) {
         if (!core.test(outcome)) {
-            LOG.debug("the core does not take {}", outcome);
+            LOG.debug("the core did not accept {}", outcome);
         }
     }
 
@@ -150,7 +150,7 @@ public final class LegacyPeers implements AutoCloseable, OutboundExchange.Owner 
         guarded.run(() -> {
             listener.close();
             for (OutboundExchange one : List.copyOf(underWay)) {
-                one.fail(LegacyEvent.Failure.UNREACHABLE, "this node ends");
+                one.fail(LegacyEvent.Failure.UNREACHABLE, "this node is stopping");
             }
             tellWhenEmpty(emptied);
         });

@@ -141,7 +141,7 @@ final class OutboundExchange extends SimpleChannelInboundHandler<byte[]> {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        fail(Failure.CLOSED, "closed without an answer");
+        fail(Failure.CLOSED, "connection closed without a response");
     }
 
     @Override

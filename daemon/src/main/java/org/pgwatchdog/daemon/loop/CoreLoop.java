@@ -115,7 +115,9 @@ public final class CoreLoop<E, F> {
         if (queue.offer(new Happened<>(event))) {
             return true;
         }
-        fault(new IllegalStateException(EVENTS_MAX + " events wait for the core, which is stuck"));
+        fault(
+                new IllegalStateException(
+                        EVENTS_MAX + " events are waiting for the core, which is not responding"));
         return false;
     }
 
@@ -227,7 +229,7 @@ public final class CoreLoop<E, F> {
         queue.drainTo(waiting);
         for (Item<E> item : waiting) {
             if (item instanceof Asked<E>(CompletableFuture<ClusterSnapshot> answer)) {
-                answer.completeExceptionally(new IllegalStateException("the core has ended"));
+                answer.completeExceptionally(new IllegalStateException("the core has stopped"));
             }
         }
     }
@@ -253,7 +255,7 @@ public final class CoreLoop<E, F> {
             last = deadline;
             if (repeats > DEADLINES_WITHOUT_PROGRESS_MAX) {
                 throw new IllegalStateException(
-                        "the core names the deadline " + deadline + " again and again");
+                        "the core repeatedly returns the same deadline " + deadline);
             }
         }
     }

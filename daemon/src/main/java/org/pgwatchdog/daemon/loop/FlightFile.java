@@ -54,7 +54,11 @@ public record FlightFile<E, F>(
     /// @throws IOException naming the file and line that cannot be read, or why the dump cannot be replayed
     public static FlightFile<?, ?> read(Path file) throws IOException {
         if (Files.size(file) > DUMP_BYTES_MAX) {
-            throw new IOException(file + " has more than " + DUMP_BYTES_MAX + " bytes: no dump");
+            throw new IOException(
+                    file
+                            + " is larger than "
+                            + DUMP_BYTES_MAX
+                            + " bytes, so it is not a flight recorder file");
         }
         try (LineNumberReader lines = new LineNumberReader(Files.newBufferedReader(file))) {
             try {
@@ -88,7 +92,11 @@ public record FlightFile<E, F>(
         JsonElement format = header.get("format");
         if (format == null || !format.getAsString().equals(FlightRecorder.FORMAT)) {
             throw new IllegalArgumentException(
-                    "the format is " + format + ", read is \"" + FlightRecorder.FORMAT + "\" only");
+                    "the format is "
+                            + format
+                            + ", but only \""
+                            + FlightRecorder.FORMAT
+                            + "\" is supported");
         }
         return FlightOrigin.fromJson(header.get("origin"));
     }
@@ -99,7 +107,7 @@ public record FlightFile<E, F>(
         }
         if (header.get("forgotten").getAsLong() > 0) {
             throw new IllegalArgumentException(
-                    "the dump cannot be replayed, its beginning is missing: "
+                    "the dump cannot be replayed, because its beginning is missing: "
                             + header.get("noCheckpoint"));
         }
         return origin.newCore();
@@ -127,7 +135,7 @@ public record FlightFile<E, F>(
         try {
             return JsonParser.parseString(line).getAsJsonObject();
         } catch (JsonParseException | IllegalStateException bad) {
-            throw new IllegalArgumentException("no JSON object", bad);
+            throw new IllegalArgumentException("not a JSON object", bad);
         }
     }
 }

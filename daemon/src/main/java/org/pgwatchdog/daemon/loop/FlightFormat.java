@@ -79,7 +79,7 @@ public final class FlightFormat {
             if (raw.isSealed()) {
                 JsonObject object = json.getAsJsonObject();
                 if (!object.has(VARIANT)) {
-                    throw new IllegalArgumentException(json + " does not say what it is");
+                    throw new IllegalArgumentException(json + " does not specify its type");
                 }
                 return readRecord(
                         object, variantOf(raw, object.get(VARIANT).getAsString()), lacking);
@@ -88,7 +88,7 @@ public final class FlightFormat {
         } catch (IllegalStateException
                 | NumberFormatException
                 | UnsupportedOperationException bad) {
-            throw new IllegalArgumentException(json + " is no " + type.getTypeName(), bad);
+            throw new IllegalArgumentException(json + " is not a valid " + type.getTypeName(), bad);
         }
     }
 
@@ -153,7 +153,8 @@ public final class FlightFormat {
             Constructor<?> constructor = type.getDeclaredConstructor(types);
             return constructor.newInstance(values);
         } catch (ReflectiveOperationException bad) {
-            throw new IllegalArgumentException(json + " makes no " + type.getSimpleName(), bad);
+            throw new IllegalArgumentException(
+                    json + " cannot be converted to " + type.getSimpleName(), bad);
         }
     }
 

@@ -46,11 +46,11 @@ final class FlightRestoration {
             if (type.isInstance(restoration.objects.getFirst())) {
                 return type.cast(restoration.objects.getFirst());
             }
-            throw new IllegalArgumentException("the checkpoint is of no core");
+            throw new IllegalArgumentException("the checkpoint does not contain a core");
         } catch (ReflectiveOperationException
                 | RuntimeException bad) { // Unchecked file contents can cause any exception here.
             throw new IllegalArgumentException(
-                    "the checkpoint does not fit this version of the core: " + bad, bad);
+                    "the checkpoint does not match this version of the core: " + bad, bad);
         }
     }
 
@@ -70,7 +70,7 @@ final class FlightRestoration {
 
     private static Class<?> coreClass(String name) throws ClassNotFoundException {
         if (!name.startsWith(FlightCheckpoint.CORE_PACKAGE)) {
-            throw new IllegalArgumentException(name + " is no class of the core");
+            throw new IllegalArgumentException(name + " is not a class of the core");
         }
         return Class.forName(FlightNames.ofClass(name), true, Watchdog.class.getClassLoader());
     }
@@ -121,7 +121,7 @@ final class FlightRestoration {
             }
         }
         if (known != values.size()) {
-            throw new IllegalArgumentException(one.getClass() + " has other fields");
+            throw new IllegalArgumentException(one.getClass() + " has different fields");
         }
     }
 
@@ -179,7 +179,8 @@ final class FlightRestoration {
                     items(content).stream().mapToInt(number -> (Integer) number).findFirst();
             case "rules" -> rules(content.getAsString());
             case "list" -> List.copyOf(items(content));
-            default -> throw new IllegalArgumentException("'" + tag + "' is no kind of value");
+            default ->
+                    throw new IllegalArgumentException("'" + tag + "' is not a known value type");
         };
     }
 
@@ -215,7 +216,7 @@ final class FlightRestoration {
     private Object record(Class<?> type, JsonArray components) throws ReflectiveOperationException {
         RecordComponent[] declared = type.getRecordComponents();
         if (declared == null || declared.length < components.size()) {
-            throw new IllegalArgumentException(type + " has other components");
+            throw new IllegalArgumentException(type + " has different components");
         }
         Class<?>[] types = new Class<?>[declared.length];
         @Nullable Object[] values = new @Nullable Object[declared.length];
@@ -228,7 +229,7 @@ final class FlightRestoration {
             } else if (types[index] == Optional.class) {
                 values[index] = Optional.empty();
             } else {
-                throw new IllegalArgumentException(type + " has other components");
+                throw new IllegalArgumentException(type + " has different components");
             }
         }
         Constructor<?> constructor = type.getDeclaredConstructor(types);

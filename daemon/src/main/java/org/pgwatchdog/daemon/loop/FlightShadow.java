@@ -52,7 +52,7 @@ final class FlightShadow<E, F> {
             follower = Thread.ofPlatform().daemon().name("flight-shadow").start(this::follow);
         }
         if (gaveUp == null && !waiting.offer(step)) {
-            gaveUp = "the steps before were too many to follow";
+            gaveUp = "too many earlier steps had to be processed";
             waiting.clear();
         }
         if (waiting.size() == FORGOTTEN_STEPS_WAKE) {
@@ -104,7 +104,7 @@ final class FlightShadow<E, F> {
         } catch (RuntimeException
                 | AssertionError failed) { // The real core did not fail in this step.
             gaveUp = failed.toString();
-            LOG.warn("dumps of this process will not replay: {}", gaveUp);
+            LOG.warn("dumps of this process cannot be replayed: {}", gaveUp);
         }
     }
 

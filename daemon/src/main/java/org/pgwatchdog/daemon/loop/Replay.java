@@ -90,7 +90,8 @@ public final class Replay {
             if (step.effects().isEmpty()) {
                 return new Whole(
                         differences,
-                        new FailsElse(index, "the core does not fail, as the recorded one did"));
+                        new FailsElse(
+                                index, "the core does not fail, although the recorded core did"));
             }
             List<F> recorded = step.effects().get();
             // Up to the first difference the ids must be the same by themselves.

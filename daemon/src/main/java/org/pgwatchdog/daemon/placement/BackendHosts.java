@@ -48,7 +48,7 @@ public final class BackendHosts {
         try {
             return Set.copyOf(HostNames.resolve(host, LOOKUP_MAX));
         } catch (UnknownHostException unknown) {
-            LOG.debug("{} is not resolved", host, unknown);
+            LOG.debug("could not resolve {}", host, unknown);
             return Set.of();
         }
     }

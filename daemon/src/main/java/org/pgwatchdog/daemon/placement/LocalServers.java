@@ -30,7 +30,7 @@ public final class LocalServers {
         Set<NodeId> beside = BackendHosts.nodesBeside(backend, settings);
         if (beside.isEmpty() && BackendHosts.addressesOf(backend.host()).isEmpty()) {
             LOG.warn(
-                    "{} is not resolved, so backend {} is taken for one of another host",
+                    "could not resolve {}, so backend {} is assumed to run on another host",
                     backend.host(),
                     backend.id());
         }

@@ -103,7 +103,7 @@ public final class PrimaryFollower implements AutoCloseable {
                             + id
                             + " at "
                             + backend.host()
-                            + ", runs on no node's host (hostname0 and following): the leader stays where it is");
+                            + ", does not run on the host of any node (hostname0 and following), so the leader does not change");
         }
         return beside;
     }

@@ -114,7 +114,9 @@ public final class RestartNote {
         } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (IOException | UncheckedIOException unreadable) {
-            LOG.warn("cannot read whether this is a restart: error={}", unreadable.toString());
+            LOG.warn(
+                    "could not determine whether this is a restart: error={}",
+                    unreadable.toString());
             return Optional.empty();
         }
     }

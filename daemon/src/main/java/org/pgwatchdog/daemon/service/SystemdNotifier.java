@@ -99,7 +99,7 @@ public final class SystemdNotifier implements AutoCloseable {
 
     private void warnOfSilence() {
         if (!stopping) {
-            LOG.warn("the core does not answer, so systemd gets no sign of life");
+            LOG.warn("the core does not answer, so no keep-alive message is sent to systemd");
         }
     }
 
@@ -111,7 +111,7 @@ public final class SystemdNotifier implements AutoCloseable {
             SystemCalls.sendToLocalSocket(socket.get(), words);
         } catch (IOException e) {
             LOG.warn(
-                    "cannot tell the service manager: socket={} error={}",
+                    "could not notify the service manager: socket={} error={}",
                     socket.get(),
                     e.getMessage());
         }

@@ -11,9 +11,9 @@ public final class OpenCluster {
     public static Optional<String> warning(WatchdogSettings settings) {
         return settings.auth().key().isEmpty() && settings.cluster().nodes().size() > 1
                 ? Optional.of(
-                        "wd_authkey is empty: any host that reaches wd_port may join, lead and take the virtual"
-                                + " IP; set the same key on all nodes while they are stopped, or keep strangers"
-                                + " from the port")
+                        "wd_authkey is empty: any host that reaches wd_port can join the cluster,"
+                                + " become the leader and take the virtual IP; set the same key on all nodes"
+                                + " while they are stopped, or block untrusted hosts from the port")
                 : Optional.empty();
     }
 }

@@ -47,8 +47,8 @@ public final class OwnAddress {
                 .orElseGet(() ->
                         StartupFailure.unfit(
                                 strange(self)
-                                        + ", or not yet; if it never will be, correct it or pgpool_node_id"
-                                        + " (--node-id), or set wd_listen_address"));
+                                        + ", at least not yet; if the address will not be assigned later, correct this"
+                                        + " setting or pgpool_node_id (--node-id), or set wd_listen_address"));
     }
 
     /// What is wrong if this host is another node of the configuration than the node id says, as with files that were copied

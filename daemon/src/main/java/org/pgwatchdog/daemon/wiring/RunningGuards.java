@@ -80,8 +80,8 @@ public final class RunningGuards {
                 slot.guard = slot.starter.start();
             } catch (IOException e) {
                 LOG.warn(
-                        "no guard for the virtual IP: if this process is killed, the address stays here until its"
-                                + " lease ends",
+                        "could not start the guard for the virtual IP: if this process is killed, the"
+                                + " address stays on this host until its lease expires",
                         e);
             }
         }

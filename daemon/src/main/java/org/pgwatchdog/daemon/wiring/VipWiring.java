@@ -138,7 +138,7 @@ public record VipWiring(EscalationSequence sequence, String method, List<Part> p
         List<VipMethod> methods = settings.methods();
         if (methods.contains(VipMethod.COMMAND) && methods.contains(VipMethod.ADDRESS)) {
             throw StartupFailure.configuration(
-                    "vip_method: 'command' and 'address' both raise the address on this host; choose one");
+                    "vip_method: 'command' and 'address' both assign the address on this host; choose one");
         }
         if (address.isEmpty()) {
             return Optional.empty();
@@ -230,7 +230,7 @@ public record VipWiring(EscalationSequence sequence, String method, List<Part> p
         try {
             return InetAddress.getByName(text);
         } catch (UnknownHostException _) {
-            throw StartupFailure.configuration("delegate_ip = '" + text + "' is no address");
+            throw StartupFailure.configuration("delegate_ip = '" + text + "' is not an IP address");
         }
     }
 }

@@ -61,12 +61,12 @@ record RecordText(String cluster) {
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
             throw new IOException(
-                    "its record is none of this release of pgwatchdog; delete it, or name another store");
+                    "its record was not written by this release of pgwatchdog; delete the record, or use another store");
         }
         if (!form.group(1).equals(cluster)) {
             throw new IOException(
-                    "its record belongs to nodes with another hostname<N> or wd_port<N>; name another"
-                            + " store, or delete the record if that cluster is gone");
+                    "its record belongs to nodes with a different hostname<N> or wd_port<N>; use"
+                            + " another store, or delete the record if that cluster no longer exists");
         }
         return new WitnessRecord(
                 new VoteRecord(

@@ -70,7 +70,8 @@ public final class WitnessDriver implements Driver.Witness, AutoCloseable {
         } catch (RejectedExecutionException _) {
             sink.accept(
                     new Event.WitnessFailed(
-                            ticket, place + ": " + REQUESTS_MAX + " earlier requests still hang"));
+                            ticket,
+                            place + ": " + REQUESTS_MAX + " earlier requests have not finished"));
         }
     }
 

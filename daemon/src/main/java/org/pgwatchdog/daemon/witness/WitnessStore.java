@@ -136,16 +136,17 @@ public final class WitnessStore implements AutoCloseable {
                     store.alternative()
                             .orElseThrow(() ->
                                     new IOException(
-                                            "it refuses a write whose condition holds ("
+                                            "it rejects a conditional write although the condition is met ("
                                                     + trial
                                                     + ")")));
         }
         if (change(store, first).isPresent() || change(store, Optional.empty()).isPresent()) {
             throw new IOException(
-                    "it accepts a write whose condition does not hold, so it cannot be a witness");
+                    "it accepts a conditional write although the condition is not met, so it cannot be a witness");
         }
         if (!store.read(trial).map(Registers.Value::version).equals(second)) {
-            throw new IOException("it does not show what was last written (" + trial + ")");
+            throw new IOException(
+                    "it does not return the value that was last written (" + trial + ")");
         }
         return store;
     }

@@ -47,7 +47,7 @@ class BackendWarningsTest {
         assertThat(texts()).hasSize(1);
 
         doubts.replicating(2, true);
-        assertThat(texts().getLast()).isEqualTo("replication to backend 2 goes on");
+        assertThat(texts().getLast()).isEqualTo("replication to backend 2 has resumed");
     }
 
     private static BackendSighting sighting(

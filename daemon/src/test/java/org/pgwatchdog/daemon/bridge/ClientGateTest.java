@@ -81,7 +81,7 @@ class ClientGateTest {
         clients = new PcpOutcome.Done<>(3);
         gate.drain(8);
         assertThat(answer()).isEqualTo(new Event.ClientsDrained(8, false));
-        assertThat(said()).contains("3 clients are in still");
+        assertThat(said()).contains("3 clients are still connected");
     }
 
     @Test

@@ -64,7 +64,7 @@ class FollowGuardTest {
         HookAccess.Ending ending = guard(this::losesThePrimaryAndGoesOn, Duration.ZERO).run(FOLLOW);
 
         assertThat(ending.succeeded()).isFalse();
-        assertThat(ending.detail()).contains("was ended", "backend 1, is gone");
+        assertThat(ending.detail()).contains("was terminated", "backend 1, is down");
     }
 
     @Test

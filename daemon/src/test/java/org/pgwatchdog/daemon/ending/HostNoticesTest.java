@@ -48,8 +48,7 @@ class HostNoticesTest {
                     assertThat(notice.grade()).isEqualTo(Grade.ENDS);
                     assertThat(notice.text())
                             .isEqualTo(
-                                    "AWS takes this Spot Instance back: stop at"
-                                            + " 2026-01-21T09:02:00Z");
+                                    "AWS is reclaiming this Spot Instance: stop at 2026-01-21T09:02:00Z");
                 });
     }
 

@@ -75,7 +75,7 @@ class HostWatchTest {
         assertThat(orders)
                 .singleElement()
                 .asString()
-                .startsWith("AWS takes this Spot Instance back: terminate at ");
+                .startsWith("AWS is reclaiming this Spot Instance: terminate at ");
         assertThat(events).isEmpty();
     }
 
@@ -87,10 +87,10 @@ class HostWatchTest {
         await().atMost(LIMIT).until(() -> told("no other node can lead") == 1);
         aws.unplug(INSTANCE);
         await().pollDelay(Duration.ofSeconds(2))
-                .until(() -> told("AWS no longer announces an end") == 0);
+                .until(() -> told("AWS no longer announces the termination") == 0);
         aws.metadata().announce(INSTANCE, List.of());
         aws.plug(INSTANCE);
-        await().atMost(LIMIT).until(() -> told("AWS no longer announces an end") == 1);
+        await().atMost(LIMIT).until(() -> told("AWS no longer announces the termination") == 1);
         assertThat(orders).isEmpty();
     }
 

@@ -58,7 +58,7 @@ class EventStoreTest {
             history.add("NEXT", NoticeLevel.INFO, "goes on");
         }
         assertThat(history.entries()).extracting(HistoryEntry::code).containsExactly("F0", "NEXT");
-        assertThat(problems).containsExactly("1 damaged lines of " + file() + " are left out");
+        assertThat(problems).containsExactly("1 damaged lines of " + file() + " were skipped");
         assertThat(read()).extracting(HistoryEntry::code).containsExactly("F0", "NEXT");
     }
 
@@ -81,7 +81,7 @@ class EventStoreTest {
             store.start(history);
         }
         assertThat(history.entries()).extracting(HistoryEntry::code).containsExactly("F0", "F2");
-        assertThat(problems).containsExactly("3 damaged lines of " + file() + " are left out");
+        assertThat(problems).containsExactly("3 damaged lines of " + file() + " were skipped");
     }
 
     @Test
@@ -127,7 +127,7 @@ class EventStoreTest {
             await().atMost(LIMIT).until(() -> problems.size() >= 2);
         }
         assertThat(problems.get(0)).contains("cannot be read");
-        assertThat(problems.get(1)).contains("cannot be kept").contains("state_dir");
+        assertThat(problems.get(1)).contains("cannot be saved").contains("state_dir");
         assertThat(Files.readString(precious)).isEqualTo("precious\n");
         assertThat(history.entries()).extracting(HistoryEntry::code).contains("FACT");
     }
@@ -144,7 +144,7 @@ class EventStoreTest {
             history.add("KEPT", NoticeLevel.INFO, "text");
         }
         assertThat(problems).hasSize(2);
-        assertThat(problems.get(0)).contains("cannot be kept").contains("state_dir");
+        assertThat(problems.get(0)).contains("cannot be saved").contains("state_dir");
         assertThat(problems.get(1)).startsWith("1 events are missing in ");
         assertThat(new EventFile(EventStore.fileOf(later, 9000)).read().entries())
                 .extracting(HistoryEntry::code)

@@ -47,13 +47,13 @@ final class JsonTest {
             delimiter = '|',
             textBlock =
                     """
-                    []                | this is no valid JSON object
-                    {"to":            | this is no valid JSON object
+                    []                | this is not a valid JSON object
+                    {"to":            | this is not a valid JSON object
                     {}                | '"to" is missing'
-                    {"to":null}       | '"to": null is no whole number'
-                    {"to":{}}         | '"to": {} is no whole number'
-                    {"to":1.5}        | '"to": 1.5 is no whole number'
-                    {"to":4294967297} | '"to": 4294967297 is no whole number'
+                    {"to":null}       | '"to": null is not a valid whole number'
+                    {"to":{}}         | '"to": {} is not a valid whole number'
+                    {"to":1.5}        | '"to": 1.5 is not a valid whole number'
+                    {"to":4294967297} | '"to": 4294967297 is not a valid whole number'
                     """)
     void whatDoesNotFitIsNamed(String line, String message) {
         assertThatIllegalArgumentException()

@@ -109,7 +109,7 @@ class CoreLoopTest {
         core.deadline = MonotonicTime.ZERO;
         loop.start(STARTED);
         await().until(() -> !faults.isEmpty());
-        assertThat(faults.getFirst()).hasMessageContaining("again and again");
+        assertThat(faults.getFirst()).hasMessageContaining("repeatedly returns the same deadline");
         assertThat(loop.isAlive()).isFalse();
     }
 
@@ -163,7 +163,7 @@ class CoreLoopTest {
             taken++;
         }
         assertThat(taken).isEqualTo(CoreLoop.EVENTS_MAX);
-        assertThat(faults).singleElement().asString().contains("is stuck");
+        assertThat(faults).singleElement().asString().contains("is not responding");
     }
 
     @Test

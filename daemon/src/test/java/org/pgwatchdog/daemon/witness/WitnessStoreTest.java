@@ -187,11 +187,11 @@ class WitnessStoreTest {
     void theRecordOfAnotherClusterOrProgramIsNotTakenForOurs() throws IOException {
         String version = store(false).replace(WitnessRecord.NO_VERSION, RECORD).version();
         WitnessStore ofOthers = store(folder + "/shared", "other");
-        assertThatThrownBy(ofOthers::read).hasMessageContaining("another hostname<N>");
+        assertThatThrownBy(ofOthers::read).hasMessageContaining("a different hostname<N>");
 
         Path record = folder.resolve("shared/record");
         Files.move(record.resolve(version), record.resolve("notes.txt"));
-        assertThatThrownBy(store(false)::read).hasMessageContaining("none of this release");
+        assertThatThrownBy(store(false)::read).hasMessageContaining("not written by this release");
     }
 
     @Test
