@@ -27,7 +27,7 @@ class FirstCommandsIT {
     private static final Path TYPE = Path.of("src/test/resources/newcomer/type.sh");
     private static final Pattern PROCESSOR_TIME =
             Pattern.compile("processor time until here: ([0-9]+) s");
-    private static final Pattern LONGEST = Pattern.compile("without an answer for ([0-9.]+) s");
+    private static final Pattern LONGEST = Pattern.compile("received no answer for ([0-9.]+) s");
     private static final Pattern NO_WRITES = Pattern.compile("could not write for ([0-9.]+) s");
 
     /// The first command builds the program, the second does not: it may need this many times the processor time of the
@@ -41,7 +41,7 @@ class FirstCommandsIT {
     void anOrdinaryUserWithoutAnInstalledPostgres() throws IOException {
         String shown = typed("newcomer", "postgresql", demonstrations());
 
-        assertThat(shown).contains("building it first", "unpacking a PostgreSQL");
+        assertThat(shown).contains("building it first", "unpacking PostgreSQL");
         assertTakeovers(shown);
         List<Double> sums = found(PROCESSOR_TIME, shown);
         double second = sums.get(1) - sums.getFirst();
@@ -60,7 +60,8 @@ class FirstCommandsIT {
 
     /// Among nodes on this machine, and with a stand-in for AWS.
     private static void assertTakeovers(String shown) {
-        assertThat(shown).contains("kill -9", "first answer again", "it joined as standby");
+        assertThat(shown)
+                .contains("kill -9", "first answer after the outage", "it rejoined as a standby");
         assertThat(shown).contains("was promoted", "none of them is missing");
         assertThat(found(NO_WRITES, shown))
                 .hasSize(2)
@@ -76,7 +77,8 @@ class FirstCommandsIT {
                 .as("the client is served after the route has moved")
                 .isLessThan(
                         shown.lastIndexOf(
-                                "first answer again", shown.lastIndexOf("as after a repair")));
+                                "first answer after the outage",
+                                shown.lastIndexOf("as after a repair")));
     }
 
     /// The README's first commands: those that show something.

@@ -174,7 +174,8 @@ class KilledServiceIT {
                                 .run(START, "sh", "-c", DOCTOR)
                                 .output()
                                 .replaceAll("\\s+", " "))
-                .containsPattern("guard warn\\w* cannot drop the address if the daemon is killed")
+                .containsPattern(
+                        "guard warn\\w* the guard cannot release the virtual IP if the daemon is killed")
                 .contains("install iproute2");
         assertThat(
                         machines.get(1 - leader)

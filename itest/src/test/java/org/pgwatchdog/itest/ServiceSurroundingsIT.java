@@ -126,7 +126,7 @@ class ServiceSurroundingsIT {
         assertThat(doctor())
                 .contains("checked by the running daemon")
                 .contains("failover_command uses sudo, which cannot work")
-                .contains("this process sees another /tmp than the host's")
+                .contains("this process has a private /tmp")
                 .contains("commands cannot write to /var/lib/postgresql/it");
     }
 

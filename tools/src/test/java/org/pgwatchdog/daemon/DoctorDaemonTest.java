@@ -32,7 +32,7 @@ final class DoctorDaemonTest {
             ControlAnswer answer = examine(DaemonChecks.absolute(List.of(file)));
             assertThat(answer.done()).as(answer.text()).isTrue();
             assertThat(answer.data().toString())
-                    .contains("\"own-ports\"", "the running daemon has");
+                    .contains("\"own-ports\"", "the running daemon listens on");
             assertThat(examine(List.of("/x")).text()).contains("reads other files");
         }
     }

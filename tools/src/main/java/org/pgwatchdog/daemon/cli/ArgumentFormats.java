@@ -72,7 +72,9 @@ enum ArgumentFormats {
 
     static BadConfiguration missing(String what) {
         return new BadConfiguration.Missing(
-                "pgwatchdog: " + what + " is missing, or -f FILE to take it from; see --help");
+                "pgwatchdog: "
+                        + what
+                        + " is missing; specify it, or use -f FILE to read it from a configuration; see --help");
     }
 
     static BadConfiguration bad(String option, String value, String valid) {

@@ -135,8 +135,7 @@ final class ConfigFiles {
                 .ifPresent(file ->
                         lines.add(
                                 file
-                                        + " was not read, because -f names another file alone; the service reads"
-                                        + " both: add -f "
+                                        + " was not read, because -f specifies only one file; the service reads both files, so add -f "
                                         + file));
         return new BadConfiguration(lines);
     }

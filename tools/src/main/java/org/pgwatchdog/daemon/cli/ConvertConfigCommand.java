@@ -87,7 +87,7 @@ final class ConvertConfigCommand implements Callable<Integer> {
         Optional<OldRelease> from = OldRelease.parse(release);
         if (from.isEmpty() && !release.isEmpty()) {
             throw new BadConfiguration(
-                    List.of("pgwatchdog: --from " + release + " is none of 3.2 to 4.2"));
+                    List.of("pgwatchdog: --from " + release + " is not a release from 3.2 to 4.2"));
         }
         return switch (ConfConversion.convert(file, nodeId, from)) {
             case ConversionResult.Refused(List<ConfProblem> problems) ->
@@ -109,22 +109,22 @@ final class ConvertConfigCommand implements Callable<Integer> {
     private void tell(Path file, ConversionResult.Converted converted) {
         converted.changes().forEach(change -> say(change.toString()));
         if (converted.release() == OldRelease.V4_2) {
-            say(file + ": means the same to 4.2, to later releases and to pgwatchdog now");
+            say(file + ": now has the same meaning for 4.2, for later releases and for pgwatchdog");
             return;
         }
         say(
                 file
-                        + ": converted from the names of "
+                        + ": converted from the parameter names of "
                         + converted.release()
-                        + (release.isEmpty() ? " (if it is another release, say --from)" : "")
+                        + (release.isEmpty() ? " (if it is another release, specify --from)" : "")
                         + "; the nodes are "
                         + ConfConversion.numbered(converted.nodes())
-                        + "; on all nodes these numbers must be the same");
+                        + "; these numbers must be the same on all nodes");
         say(
                 file
                         + ": write "
                         + nodeId
-                        + " into the file pgpool_node_id beside the new file, or give --node-id "
+                        + " into the file pgpool_node_id in the directory of the new file, or specify --node-id "
                         + nodeId);
     }
 
@@ -135,7 +135,9 @@ final class ConvertConfigCommand implements Callable<Integer> {
             case SettingsResult.Loaded _ -> 0;
             case SettingsResult.Invalid(List<ConfProblem> problems) -> {
                 problems.forEach(problem -> say(problem.toString()));
-                say(written + " is written, but not usable yet: correct the lines named last");
+                say(
+                        written
+                                + " was written, but is not usable yet: correct the lines listed above");
                 yield Commands.FAILED;
             }
         };
@@ -147,7 +149,7 @@ final class ConvertConfigCommand implements Callable<Integer> {
             out.print(StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(content)));
         } catch (CharacterCodingException notUtf8) {
             throw new IOException(
-                    "there is text that is not UTF-8 in it: give -o FILE, which keeps its bytes",
+                    "the file contains text that is not UTF-8; specify -o FILE to preserve its bytes",
                     notUtf8);
         }
         out.flush();
@@ -167,7 +169,8 @@ final class ConvertConfigCommand implements Callable<Integer> {
                                 access))) {
             stream.write(content);
         } catch (FileAlreadyExistsException _) {
-            throw new IOException(file + " exists already; remove it, or give -o another name");
+            throw new IOException(
+                    file + " already exists; remove it, or specify another name with -o");
         } catch (IOException failed) {
             throw new IOException(
                     file + " cannot be written: " + failed.getClass().getSimpleName(), failed);

@@ -57,8 +57,7 @@ final class DemoCommand implements Callable<Integer> {
                 StandInProgram.command(java(), program)
                         .orElseThrow(() ->
                                 new IOException(
-                                        "the stand-in for AWS is no part of an installed program;"
-                                                + " run ./pgwatchdog demo --aws in the source tree")));
+                                        "the simulated AWS is not included in the packages; run ./pgwatchdog demo --aws in the source tree")));
     }
 
     private static String java() {

@@ -115,7 +115,8 @@ final class IamPolicyCommand implements Callable<Integer> {
         boolean method = settings.vip().methods().stream().anyMatch(VipMethod::isAws);
         if (!method && !aws.azCheck() && !WitnessPolicy.isNeeded(settings)) {
             throw new BadConfiguration(
-                    List.of("pgwatchdog: vip_method has no AWS method: no rights are needed"));
+                    List.of(
+                            "pgwatchdog: vip_method has no AWS method, so no permissions are needed"));
         }
         var policy =
                 new LeastPolicy(
@@ -149,7 +150,8 @@ final class IamPolicyCommand implements Callable<Integer> {
         }
         if (!WitnessPolicy.isNeeded(settings)) {
             throw new BadConfiguration(
-                    List.of("pgwatchdog: --witness-kms-key, but witness_store names no bucket"));
+                    List.of(
+                            "pgwatchdog: --witness-kms-key requires witness_store to be an S3 bucket"));
         }
         return WitnessPolicy.ofKey(
                 settings, ArgumentFormats.KMS_KEY.check("--witness-kms-key", witnessKey));
@@ -158,7 +160,7 @@ final class IamPolicyCommand implements Callable<Integer> {
     private List<PolicyStatement> statements(LeastPolicy policy) throws BadConfiguration {
         if (ofRole && ofRoute53Role) {
             throw new BadConfiguration(
-                    List.of("pgwatchdog: --of-role and --of-route53-role: one at a time"));
+                    List.of("pgwatchdog: --of-role and --of-route53-role cannot be used together"));
         }
         requireRole(ofRole, "--of-role", policy.roleArn(), "aws_role_arn");
         requireRole(
@@ -174,13 +176,13 @@ final class IamPolicyCommand implements Callable<Integer> {
         }
         if (!policy.ofRole().isEmpty()) {
             comment(
-                    "the rights on route tables are those of "
+                    "the permissions for route tables belong in the policy of "
                             + policy.roleArn()
                             + ": see --of-role");
         }
         if (!policy.ofRoute53Role().isEmpty()) {
             comment(
-                    "the rights on the record are those of "
+                    "the permissions for the DNS record belong in the policy of "
                             + policy.route53RoleArn()
                             + ": see --of-route53-role");
         }
@@ -191,7 +193,12 @@ final class IamPolicyCommand implements Callable<Integer> {
             throws BadConfiguration {
         if (asked && arn.isEmpty()) {
             throw new BadConfiguration(
-                    List.of("pgwatchdog: " + option + ", but " + parameter + " is not set"));
+                    List.of(
+                            "pgwatchdog: "
+                                    + option
+                                    + " was specified, but "
+                                    + parameter
+                                    + " is not set"));
         }
     }
 
@@ -222,9 +229,11 @@ final class IamPolicyCommand implements Callable<Integer> {
                         account == null ? found.map(Arns::account).orElse(ANY) : account);
         if (where.account().equals(ANY) || where.region().equals(ANY)) {
             comment(
-                    "the instance metadata are not available: put "
-                            + (where.region().equals(ANY) ? "region and account" : "the account")
-                            + " in place of '*', or give --region and --account");
+                    "the instance metadata is not available: replace '*' with "
+                            + (where.region().equals(ANY)
+                                    ? "the region and the account"
+                                    : "the account")
+                            + ", or specify --region and --account");
         }
         return where;
     }

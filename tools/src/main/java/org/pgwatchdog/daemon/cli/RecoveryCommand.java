@@ -54,7 +54,8 @@ final class RecoveryCommand extends DaemonCommand {
     public Integer call() throws Exception {
         boolean begins = Objects.requireNonNull(action) == Action.begin;
         if (begins && force) {
-            throw new CommandLine.ParameterException(commandLine(), "--force goes with end only");
+            throw new CommandLine.ParameterException(
+                    commandLine(), "--force can only be used with end");
         }
         RecoveryPhase phase = begins ? RecoveryPhase.START : RecoveryPhase.END;
         return print(daemon.ask(new ControlRequest.Recovery(phase, force)));

@@ -75,7 +75,12 @@ record ReplayReport(boolean same, String text) {
                     .append(text(first.recorded()))
                     .append("\n  replayed: ")
                     .append(text(first.replayed()))
-                    .append(alike.size() > 1 ? "\n  alike in " + alike.size() + " steps\n" : "\n");
+                    .append(
+                            alike.size() > 1
+                                    ? "\n  the same difference occurs in "
+                                            + alike.size()
+                                            + " steps\n"
+                                    : "\n");
         }
         return text.toString();
     }
@@ -99,14 +104,14 @@ record ReplayReport(boolean same, String text) {
                                 + recordedBy
                                 + ", replayed by "
                                 + Version.text()
-                                + ": a difference may be meant\n";
+                                + ": differences may be intentional\n";
         return "node "
                 + word(about, "node")
                 + ", dumped at "
                 + word(about, "at")
                 + ", "
                 + word(about, "forgotten")
-                + " steps before\n"
+                + " earlier steps not included\n"
                 + note;
     }
 

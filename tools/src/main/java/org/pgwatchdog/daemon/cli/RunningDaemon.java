@@ -37,9 +37,9 @@ record RunningDaemon(Optional<String> state) {
     void mayRaise(boolean force) throws IOException {
         if (!force && state.filter(label -> !label.equals(LEADER)).isPresent()) {
             throw new IOException(
-                    "the daemon here is "
+                    "the local daemon is "
                             + state.get()
-                            + ": raising the VIP here would take it from the leader; use pgwatchdog"
+                            + ": assigning the virtual IP here would take it from the leader; use pgwatchdog"
                             + " switchover, or --force");
         }
     }
@@ -48,8 +48,8 @@ record RunningDaemon(Optional<String> state) {
     void mayDrop(boolean force) throws IOException {
         if (!force && state.filter(LEADER::equals).isPresent()) {
             throw new IOException(
-                    "the daemon here is LEADER and would raise the VIP again; use pgwatchdog"
-                            + " switchover or stop, or --force");
+                    "the local daemon is LEADER and would assign the virtual IP again; use"
+                            + " pgwatchdog switchover or stop, or --force");
         }
     }
 }

@@ -114,7 +114,8 @@ final class SimulateCommand implements Callable<Integer> {
 
     private int replay(Path file) throws BadConfiguration, IOException {
         if (nodes != null || seed != null || hours != null || profile != null || everyStep) {
-            throw new BadConfiguration("pgwatchdog simulate: --replay goes with no other option");
+            throw new BadConfiguration(
+                    "pgwatchdog simulate: --replay cannot be combined with other options");
         }
         var out = Objects.requireNonNull(spec).commandLine().getOut();
         ReplayReport report = ReplayReport.of(file);

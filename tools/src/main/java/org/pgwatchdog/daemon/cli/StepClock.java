@@ -29,13 +29,15 @@ final class StepClock {
             }
             return failed(
                     Code.TIMEOUT,
-                    "Timeout occurred: no end within " + limit.plus(GRACE).toMillis() + " ms",
+                    "Timeout occurred: the command did not finish within "
+                            + limit.plus(GRACE).toMillis()
+                            + " ms",
                     "check the route to the endpoints (NAT, VPC endpoint, proxy), or raise --timeout");
         } catch (IllegalStateException broken) {
             return failed(
                     Code.INTERNAL,
                     "Internal error: " + broken.getCause(),
-                    "this is a fault of pgwatchdog: report it with this line");
+                    "this is a bug in pgwatchdog; please report it and include this line");
         }
     }
 

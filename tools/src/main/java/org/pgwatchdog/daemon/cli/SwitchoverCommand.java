@@ -50,7 +50,7 @@ final class SwitchoverCommand extends DaemonCommand {
     public Integer call() throws Exception {
         int oldLeader = status().leaderId();
         if (to != null && to == oldLeader) {
-            return print("node " + to + " leads already");
+            return print("node " + to + " is already the leader");
         }
         long end = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
         OptionalInt wanted = to == null ? OptionalInt.empty() : OptionalInt.of(to);
@@ -73,12 +73,13 @@ final class SwitchoverCommand extends DaemonCommand {
                 throw new IOException(
                         "node "
                                 + leader
-                                + " leads again: no other node kept the leadership; see pgwatchdog explain last");
+                                + " is the leader again, because no other node kept the leadership; see pgwatchdog explain last");
             }
             left |= leader != oldLeader;
             if (leader >= 0 && leader != oldLeader && isComplete(status, leader)) {
                 if (to != null && leader != to) {
-                    throw new IOException("node " + leader + " leads now, not node " + to);
+                    throw new IOException(
+                            "node " + leader + " became the leader instead of node " + to);
                 }
                 switch (vipOf(leader, status)) {
                     case UP -> {
@@ -91,13 +92,13 @@ final class SwitchoverCommand extends DaemonCommand {
                             missing =
                                     ": node "
                                             + leader
-                                            + " leads, but has not raised the VIP; its log says why";
+                                            + " is the leader, but has not assigned the virtual IP; see its log for the reason";
                 }
             }
             Thread.sleep(PAUSE);
         }
         throw new IOException(
-                "not complete after "
+                "the switchover is not complete after "
                         + timeoutSeconds
                         + " s"
                         + missing

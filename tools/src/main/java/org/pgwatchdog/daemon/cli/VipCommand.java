@@ -134,7 +134,7 @@ final class VipCommand implements Callable<Integer> {
         VipOutcome undone = vip.release(limit);
         return undone.succeeded()
                 ? outcome
-                : outcome.noting("what it did could not be undone: " + undone.detail());
+                : outcome.noting("the partial changes could not be undone: " + undone.detail());
     }
 
     private int status(WatchdogSettings settings, VipWiring wiring, boolean aws)

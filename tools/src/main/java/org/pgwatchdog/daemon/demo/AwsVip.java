@@ -145,9 +145,9 @@ final class AwsVip implements DemoVip {
         Optional<NetworkInterface> near = DemoVip.interfaceNear(ADDRESS);
         if (near.isPresent()) {
             throw new IOException(
-                    "this host has addresses in 20.0.0.0/24 itself, on "
+                    "this host has addresses in 20.0.0.0/24 on "
                             + near.get().getName()
-                            + ", where the demonstration's virtual IP lies; run it elsewhere");
+                            + ", and the demo's virtual IP is in that range; run the demo on another host");
         }
     }
 

@@ -35,7 +35,8 @@ final class BundledPostgres {
                 Path file = directory.resolve(entry.getName()).normalize();
                 if (!file.startsWith(directory)) {
                     throw new IOException(
-                            "the archive has a file outside of it: " + entry.getName());
+                            "the archive contains a path outside of the target directory: "
+                                    + entry.getName());
                 }
                 if (entry.isDirectory()) {
                     Files.createDirectories(file);

@@ -45,10 +45,12 @@ public final class Demo {
         try {
             introduce();
             showAll();
-            out.println("\nDone; everything that was started is stopped and removed.");
+            out.println(
+                    "\nDone; all processes of the demo were stopped and its files were removed.");
             return 0;
         } catch (InterruptedException _) {
-            out.println("\nInterrupted; everything that was started is stopped and removed.");
+            out.println(
+                    "\nInterrupted; all processes of the demo were stopped and its files were removed.");
             return INTERRUPTED;
         } finally {
             over.countDown();
@@ -58,16 +60,16 @@ public final class Demo {
     private void introduce() {
         out.println(
                 """
-                pgwatchdog demo: a client keeps inserting rows while two servers are killed under it.
+                pgwatchdog demo: a client keeps inserting rows while the leader and then the primary are killed.
 
-                  Clients reach PostgreSQL through a Pgpool-II. There are three, and one address that clients
-                  know, the virtual IP. One Pgpool-II has it: the leader's. There are three databases, too: a
-                  primary that takes the writes, and two standbys that copy it. pgwatchdog runs on each of the
-                  three nodes. If the leader fails, it moves the address; if the primary fails, it promotes a standby.
+                  The cluster has three nodes, each with pgwatchdog, Pgpool-II and PostgreSQL. Clients connect to
+                  one address, the virtual IP, which leads to the Pgpool-II on the leader node. One PostgreSQL
+                  server is the primary and accepts writes; the other two are standbys that replicate it. If the
+                  leader fails, pgwatchdog moves the virtual IP. If the primary fails, it promotes a standby.
                 """);
         out.println(
                 "  Real:      three PostgreSQL servers, three pgwatchdog processes, kill -9, the client.");
-        String label = "  Stands in: ";
+        String label = "  Simulated: ";
         for (String line : variant.standsIn()) {
             out.println(label + line);
             label = " ".repeat(label.length());
@@ -89,7 +91,7 @@ public final class Demo {
             out.println(
                     "  node "
                             + leader.id()
-                            + " leads and has the virtual IP; the others stand by to take over");
+                            + " is the leader and has the virtual IP; the other nodes are ready to take over");
             try (Prober prober = new Prober(cluster.vip().port())) {
                 DemoNode last = show(stage, leader, prober);
                 if (stay) {
@@ -143,7 +145,7 @@ public final class Demo {
                             + " acknowledged rows are missing");
         }
         out.println(
-                "  The client was told of "
+                "  The client received confirmation of "
                         + count.acknowledged()
                         + " committed rows; none of them is missing.");
     }

@@ -58,7 +58,7 @@ final class DemoDirectory implements AutoCloseable {
             refusals.add(place + ": " + obstacle.get());
         }
         throw new IOException(
-                "no place for the demonstration's files; set TMPDIR to a fit directory\n  "
+                "no usable directory for the demo's files; set TMPDIR to a suitable directory\n  "
                         + String.join("\n  ", refusals));
     }
 
@@ -116,7 +116,7 @@ final class DemoDirectory implements AutoCloseable {
                             + user.other()
                                     .map(other -> " by the user " + other.getName())
                                     .orElse("")
-                            + " (mounted noexec, or closed to others)");
+                            + " (mounted noexec, or not accessible to other users)");
         }
         Files.delete(program);
         return Optional.empty();

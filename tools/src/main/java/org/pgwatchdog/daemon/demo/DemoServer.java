@@ -138,7 +138,7 @@ final class DemoServer {
                         .start();
         if (!process.waitFor(COMMAND_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly();
-            throw new IOException(program + " did not end within " + COMMAND_SECONDS + " s");
+            throw new IOException(program + " did not finish within " + COMMAND_SECONDS + " s");
         }
         if (process.exitValue() != 0) {
             throw new IOException(program + " failed: " + lastLines(output));

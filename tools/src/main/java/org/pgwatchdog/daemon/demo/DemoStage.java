@@ -38,7 +38,7 @@ record DemoStage(PrintStream out, DemoCluster cluster) {
     /// Waits for one leader among so many nodes, and returns it.
     DemoNode awaitLeader(int living, Duration limit, String otherwise)
             throws IOException, InterruptedException {
-        String meanwhile = "not yet one leader and " + (living - 1) + " standbys";
+        String meanwhile = "waiting for one leader and " + (living - 1) + " standby nodes";
         return await(limit, otherwise, meanwhile, () -> cluster.settledLeader(living));
     }
 
@@ -69,8 +69,8 @@ record DemoStage(PrintStream out, DemoCluster cluster) {
         Prober.Outage outage =
                 await(
                         TAKEOVER_LIMIT,
-                        "the client got no answer again",
-                        "the client waits",
+                        "the client did not get an answer again",
+                        "the client is waiting",
                         () -> prober.longestSince(killed));
         return String.format(Locale.ROOT, "%.3f s", outage.length().toNanos() / 1e9);
     }
@@ -89,7 +89,9 @@ record DemoStage(PrintStream out, DemoCluster cluster) {
             timeline.add(
                     outage.end(),
                     "client",
-                    "first answer again, " + outage.length().toMillis() + " ms after the last one");
+                    "first answer after the outage, "
+                            + outage.length().toMillis()
+                            + " ms after the previous answer");
         }
         return timeline;
     }
@@ -129,7 +131,7 @@ record DemoStage(PrintStream out, DemoCluster cluster) {
         var machine = ManagementFactory.getOperatingSystemMXBean();
         return String.format(
                 Locale.ROOT,
-                "%s within %d s (load %.1f on %d processors: above two each, this machine is too busy)",
+                "%s within %d s (load %.1f on %d CPUs; with a load above two per CPU, this machine is too busy)",
                 otherwise,
                 limit.toSeconds(),
                 machine.getSystemLoadAverage(),

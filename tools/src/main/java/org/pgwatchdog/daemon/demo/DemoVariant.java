@@ -27,10 +27,10 @@ public sealed interface DemoVariant {
                             relay);
             case ByRouteTable _ ->
                     List.of(
-                            "a test double of AWS for EC2, its metadata and its network: three",
-                            "instances in three zones, and the way of a client's packets to",
-                            AwsVip.ADDRESS + " by the route table of the client's subnet;",
-                            "nothing is put on this host's interfaces, because the nodes share it;",
+                            "AWS, with EC2, its metadata service and its network: three",
+                            "instances in three zones, and the path of a client's packets to",
+                            AwsVip.ADDRESS + " through the route table of the client's subnet;",
+                            "no address is added to this host's interfaces, because the nodes share it;",
                             relay);
         };
     }

@@ -26,7 +26,7 @@ record LeaderAct(DemoStage stage, Prober prober) {
         Instant killed = Instant.now();
         leader.kill();
         DemoNode successor =
-                stage.awaitLeader(DemoCluster.NODES - 1, TAKEOVER_LIMIT, "no takeover");
+                stage.awaitLeader(DemoCluster.NODES - 1, TAKEOVER_LIMIT, "no node took over");
         String pause = stage.awaitClient(prober, killed);
         stage.out().println("  From the logs of the nodes, and what the client saw:");
         DemoTimeline timeline =
@@ -40,7 +40,7 @@ record LeaderAct(DemoStage stage, Prober prober) {
                         .map(Status::lastTakeover)
                         .map(LeaderAct::phases)
                         .orElse("");
-        return "  Node %d was killed, node %d took over:\n%s    the client was without an answer for %s."
+        return "  Node %d was killed, node %d took over:\n%s    the client received no answer for %s."
                 .formatted(leader.id(), successor.id(), phases, pause);
     }
 
@@ -49,14 +49,15 @@ record LeaderAct(DemoStage stage, Prober prober) {
         stage.step("starting node " + killed.id() + " again, as after a repair");
         Instant restarted = Instant.now();
         killed.start();
-        DemoNode leader = stage.awaitLeader(DemoCluster.NODES, FORM_LIMIT, "node did not join");
+        DemoNode leader =
+                stage.awaitLeader(DemoCluster.NODES, FORM_LIMIT, "the node did not rejoin");
         int _ = stage.awaitDatabases(leader);
         Thread.sleep(QUIET_RUN);
         long interruptions =
                 prober.outages().stream().filter(one -> one.end().isAfter(restarted)).count();
         stage.out()
                 .println(
-                        "  it joined as standby; node %d leads; interruptions of the client since: %d"
+                        "  it rejoined as a standby node; node %d is the leader; client interruptions since the restart: %d"
                                 .formatted(leader.id(), interruptions));
         return leader;
     }
@@ -66,7 +67,7 @@ record LeaderAct(DemoStage stage, Prober prober) {
         Status.Phases took = takeover.phasesMs();
         return took.acquire() == null
                 ? ""
-                : "    noticed after %d ms, elected in %d ms, virtual IP moved in %d ms;\n"
+                : "    failure detected after %d ms, leader elected in %d ms, virtual IP moved in %d ms;\n"
                         .formatted(took.detect(), took.elect(), took.acquire());
     }
 }

@@ -34,8 +34,8 @@ record PrimaryAct(DemoStage stage, Prober prober) {
         Status.Backend former =
                 stage.await(
                         DemoStage.TAKEOVER_LIMIT,
-                        "the old primary did not come back",
-                        "the old primary is not back yet",
+                        "the old primary did not rejoin",
+                        "the old primary has not rejoined yet",
                         () -> settled(old));
         stage.timeline(prober, killed, entry -> OF_DATABASES.contains(entry.code()))
                 .lines()
@@ -43,9 +43,9 @@ record PrimaryAct(DemoStage stage, Prober prober) {
         String end =
                 obstacle(former)
                         .map(why ->
-                                "the old primary cannot come back by itself on this machine: "
+                                "the old primary cannot rejoin automatically on this machine: "
                                         + why)
-                        .orElse("the old primary came back as a standby by itself");
+                        .orElse("the old primary rejoined automatically as a standby");
         return "  The primary, backend %d, was killed, backend %d was promoted:\n    the client could not write for %s;\n    %s."
                 .formatted(old, successor, pause, end);
     }

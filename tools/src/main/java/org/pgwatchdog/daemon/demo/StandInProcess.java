@@ -87,13 +87,13 @@ final class StandInProcess implements AutoCloseable {
             return found.get(START_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException _) {
             throw new IOException(
-                    "the stand-in for AWS did not start within "
+                    "the simulated AWS did not start within "
                             + START_LIMIT.toSeconds()
                             + " s: "
                             + Files.readString(log).strip());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw new IOException("interrupted while the stand-in for AWS started");
+            throw new IOException("interrupted while the simulated AWS was starting");
         }
     }
 
@@ -109,7 +109,7 @@ final class StandInProcess implements AutoCloseable {
                     all.put(line.substring(0, blank), URI.create(line.substring(blank + 1)));
                 }
             }
-            found.completeExceptionally(new IOException("it ended"));
+            found.completeExceptionally(new IOException("the process exited"));
         } catch (IOException | IllegalArgumentException broken) {
             found.completeExceptionally(broken);
         }

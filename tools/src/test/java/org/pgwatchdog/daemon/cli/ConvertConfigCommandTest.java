@@ -68,7 +68,7 @@ class ConvertConfigCommandTest {
                         old + ":5: debug_level is commented out: log_min_messages says this now")
                 .anyMatch(line ->
                         line.endsWith(
-                                "the nodes are 0 = a, 1 = b; on all nodes these numbers must be the same"))
+                                "the nodes are 0 = a, 1 = b; these numbers must be the same on all nodes"))
                 .anyMatch(line -> line.contains("pgpool_node_id"));
         assertThat(err.toString()).doesNotContain("hunter2");
         assertThat(Files.readString(old)).isEqualTo(OLD);
@@ -101,7 +101,7 @@ class ConvertConfigCommandTest {
 
         assertThat(execute(old.toString(), "-o", output.toString())).isEqualTo(1);
 
-        assertThat(err.toString().lines()).singleElement().asString().contains("exists already");
+        assertThat(err.toString().lines()).singleElement().asString().contains("already exists");
         assertThat(Files.readString(output)).isEqualTo("mine");
         assertThat(execute(old.toString(), "-o", old.toString())).isEqualTo(1);
         assertThat(Files.readString(old)).isEqualTo(OLD);
@@ -127,7 +127,7 @@ class ConvertConfigCommandTest {
         assertThat(execute(old.toString(), "-o", output.toString())).isEqualTo(1);
 
         assertThat(err.toString())
-                .contains("wd_port0 = '694': is not valid", "is written, but not usable yet");
+                .contains("wd_port0 = '694': is not valid", "was written, but is not usable yet");
         assertThat(output).exists();
     }
 
@@ -138,7 +138,7 @@ class ConvertConfigCommandTest {
         Files.writeString(old, OLD, StandardOpenOption.APPEND);
 
         assertThat(execute(old.toString())).isEqualTo(1);
-        assertThat(err.toString()).contains("give -o FILE");
+        assertThat(err.toString()).contains("specify -o FILE");
         assertThat(execute(old.toString(), "-o", output.toString())).isZero();
         assertThat(Files.readAllBytes(output)).startsWith(comment);
     }

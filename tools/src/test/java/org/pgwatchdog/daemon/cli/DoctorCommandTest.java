@@ -86,7 +86,9 @@ class DoctorCommandTest {
         }
         assertThat(out.toString())
                 .contains("because the daemon that runs here has not answered: no answer on ")
-                .contains("a daemon runs here, but does not answer; it should have TCP " + port)
+                .contains(
+                        "a daemon is running on this host, but does not answer; it should listen on TCP "
+                                + port)
                 .doesNotContain("no daemon runs here");
     }
 

@@ -53,7 +53,7 @@ class IamPolicyCommandTest {
         assertThat(alias.err()).contains("not an alias");
         StandInCommands.Result noBucket = run(conf(""), withKey(key));
         assertThat(noBucket.code()).isEqualTo(2);
-        assertThat(noBucket.err()).contains("witness_store names no bucket");
+        assertThat(noBucket.err()).contains("witness_store to be an S3 bucket");
     }
 
     private static List<String> withKey(String key) {
@@ -191,14 +191,14 @@ class IamPolicyCommandTest {
                         List.of());
         assertThat(unknown.code()).isZero();
         assertThat(unknown.out()).contains("arn:aws:ec2:*:*:route-table/rtb-0a12345678");
-        assertThat(unknown.err()).contains("put region and account in place of '*'");
+        assertThat(unknown.err()).contains("replace '*' with the region and the account");
     }
 
     @Test
     void withoutAnAwsMethodThereIsNothingToAllow() throws IOException {
         StandInCommands.Result none = run(conf(""), List.of());
         assertThat(none.code()).isEqualTo(2);
-        assertThat(none.err()).contains("no rights are needed");
+        assertThat(none.err()).contains("no permissions are needed");
         assertThat(
                         run(conf(TABLES + "aws_vpc_id = 'vpc-0a12345678'\n"), List.of("--of-role"))
                                 .err())

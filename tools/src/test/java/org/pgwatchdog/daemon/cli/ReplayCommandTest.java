@@ -52,7 +52,7 @@ class ReplayCommandTest {
     @Test
     void replayGoesWithNoOtherOption() throws IOException {
         assertThat(simulate(dump().toString(), "--seed", "1")).isEqualTo(2);
-        assertThat(err.toString()).contains("--replay goes with no other option");
+        assertThat(err.toString()).contains("--replay cannot be combined with other options");
     }
 
     private Path dump() throws IOException {

@@ -92,7 +92,8 @@ class StepProcessTest {
         assertThat(run(show, 5, 6)).contains("DescribeRouteTables rtb-0a12345678");
         var replace = new ArrayList<>(program);
         replace.addAll(List.of("route", "replace", "--timeout", "60"));
-        assertThat(run(replace, 2)).contains("--tables, --vpc or --tag is missing, or -f FILE");
+        assertThat(run(replace, 2))
+                .contains("--tables, --vpc or --tag is missing; specify it, or use -f FILE");
     }
 
     private static List<String> java(List<String> flags) {

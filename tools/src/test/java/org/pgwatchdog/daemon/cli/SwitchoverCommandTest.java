@@ -61,7 +61,8 @@ class SwitchoverCommandTest {
     void aLeaderThatDoesNotRaiseTheVipIsAFailure() {
         node.story = story(5, "{}", "{id: 1}");
         assertThat(switchover()).isEqualTo(1);
-        assertThat(err.toString()).contains("node 1 leads, but has not raised the VIP");
+        assertThat(err.toString())
+                .contains("node 1 is the leader, but has not assigned the virtual IP");
     }
 
     @Test

@@ -104,7 +104,7 @@ class VipCommandTest {
         try (var _ = new FakeDaemon(directory, "STANDBY")) {
             StandInCommands.Result up = vip("up", file);
             assertThat(up.code()).isEqualTo(1);
-            assertThat(up.err()).contains("the daemon here is STANDBY").contains("switchover");
+            assertThat(up.err()).contains("the local daemon is STANDBY").contains("switchover");
             assertThat(commands.aws.world().addresses().get(EIP).link()).isEmpty();
             assertThat(vip("down", file).code()).isZero();
             assertThat(vip("up", file, "--force").code()).isZero();
@@ -113,7 +113,7 @@ class VipCommandTest {
         try (var _ = new FakeDaemon(directory, "LEADER")) {
             StandInCommands.Result down = vip("down", file);
             assertThat(down.code()).isEqualTo(1);
-            assertThat(down.err()).contains("would raise the VIP again");
+            assertThat(down.err()).contains("would assign the virtual IP again");
             assertThat(vip("up", file).code()).isZero();
         }
     }

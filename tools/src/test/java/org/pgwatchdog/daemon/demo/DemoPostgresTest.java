@@ -55,7 +55,7 @@ final class DemoPostgresTest {
         assertThat(progress)
                 .satisfiesExactly(
                         first -> assertThat(first).contains("broken/initdb"),
-                        second -> assertThat(second).startsWith("unpacking a PostgreSQL"),
+                        second -> assertThat(second).startsWith("unpacking PostgreSQL"),
                         third -> assertThat(third).contains("postgresql/bin/initdb"),
                         fourth -> assertThat(fourth).startsWith("starting it as the primary"));
     }

@@ -42,7 +42,7 @@ final class HostFaults {
                             "own-ports",
                             Result.FAIL,
                             0,
-                            "(wd_port0) cannot be listened on",
+                            "(wd_port0) at",
                             "ss -lunpt"),
                     new Spoilt(
                             "another host's node id",
@@ -50,7 +50,7 @@ final class HostFaults {
                             "node-id",
                             Result.FAIL,
                             0,
-                            "hostname0 = '192.0.2.1' is no own address",
+                            "hostname0 = '192.0.2.1' is not an address",
                             "pgpool_node_id"),
                     new Spoilt(
                             "no key",
@@ -112,7 +112,7 @@ final class HostFaults {
                             "commands",
                             Result.WARN,
                             0,
-                            "anybody may change",
+                            "any user can modify",
                             "chmod o-w"),
                     new Spoilt(
                             "pgpool with a watchdog of its own",
@@ -132,7 +132,7 @@ final class HostFaults {
                             Result.WARN,
                             0,
                             "does not answer",
-                            "start pgpool"),
+                            "start Pgpool-II"),
                     new Spoilt(
                             "interface that is not there",
                             node ->
@@ -189,7 +189,7 @@ final class HostFaults {
                             Result.FAIL,
                             0,
                             "this node cannot vote",
-                            "make room"),
+                            "free some space"),
                     new Spoilt(
                             "nobody outside answers",
                             node ->

@@ -54,14 +54,14 @@ final class NameFaults {
                             Result.WARN,
                             108,
                             "is held by " + eni(3) + " of " + instance(3),
-                            "find out whose"),
+                            "find out who uses the address, because the next takeover will reassign"),
                     new Spoilt(
                             "Elastic IP for an address that is not there",
                             node -> node.elasticIp().put("aws_eip_private_ip", "127.0.1.99"),
                             "aws-eip",
                             Result.FAIL,
                             7,
-                            "'127.0.1.99' is no address of " + ENI,
+                            "'127.0.1.99' is not an address of " + ENI,
                             "primary address"),
                     new Spoilt(
                             "association forbidden",
@@ -88,7 +88,7 @@ final class NameFaults {
                             "aws-secondary-range",
                             Result.FAIL,
                             7,
-                            "is one of those AWS keeps",
+                            "is reserved by AWS in",
                             "first four"),
                     new Spoilt(
                             "hosted zone that does not exist",
@@ -159,8 +159,8 @@ final class NameFaults {
                             "aws-dns",
                             Result.WARN,
                             108,
-                            NAME + " is an alias of lb.example.com.: a takeover replaces that",
-                            "name another record"),
+                            NAME + " is an alias of lb.example.com.: a takeover replaces the alias",
+                            "specify another record"),
                     new Spoilt(
                             "record with a health check",
                             node ->
@@ -188,7 +188,7 @@ final class NameFaults {
                             Result.FAIL,
                             8,
                             "'record set a, weight 1': a takeover changes none of them",
-                            "leave one"),
+                            "keep only one"),
                     new Spoilt(
                             "several multivalue record sets",
                             node ->
@@ -201,8 +201,8 @@ final class NameFaults {
                             "aws-dns",
                             Result.FAIL,
                             8,
-                            "there are several record sets of " + NAME,
-                            "leave one"),
+                            "there are several record sets for " + NAME,
+                            "keep only one"),
                     new Spoilt(
                             "CNAME in the record's place",
                             node -> records(node, RecordSet.of(NAME, "CNAME", 10, "a.example.")),
@@ -210,7 +210,7 @@ final class NameFaults {
                             Result.FAIL,
                             8,
                             NAME
-                                    + " is a CNAME of a.example.: a takeover cannot give it an address",
+                                    + " is a CNAME of a.example.: a takeover cannot assign an address to it",
                             "delete the CNAME"),
                     new Spoilt(
                             "record with capitals",
@@ -218,7 +218,7 @@ final class NameFaults {
                             "aws-dns",
                             Result.WARN,
                             0,
-                            "'DB.example.internal' has capitals",
+                            "'DB.example.internal' contains uppercase letters",
                             "lower case"),
                     new Spoilt(
                             "long time to live",

@@ -192,7 +192,7 @@ final class RouteFaults {
                             Result.WARN,
                             107,
                             "clients in subnet-00000000000000001, subnet-00000000000000002,"
-                                    + " subnet-00000000000000003 cannot reach the VIP: "
+                                    + " subnet-00000000000000003 cannot reach the virtual IP: "
                                     + MAIN_TABLE
                                     + " (the main route table)",
                             "create the route"),
@@ -202,7 +202,8 @@ final class RouteFaults {
                             "aws-coverage",
                             Result.WARN,
                             107,
-                            "lose the VIP at the next takeover: the route in " + MAIN_TABLE,
+                            "lose access to the virtual IP at the next takeover: the route in "
+                                    + MAIN_TABLE,
                             "add " + MAIN_TABLE + " to aws_route_table_ids"),
                     new Spoilt(
                             "route into a black hole",
@@ -235,7 +236,7 @@ final class RouteFaults {
                             "aws-route-tables",
                             Result.WARN,
                             108,
-                            "leads to " + eni(3) + " of " + instance(3) + ", which is no node",
+                            "points to " + eni(3) + " of " + instance(3) + ", which is not a node",
                             "another cluster"));
 
     private RouteFaults() {}

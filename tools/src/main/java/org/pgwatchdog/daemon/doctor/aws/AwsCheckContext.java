@@ -119,7 +119,7 @@ final class AwsCheckContext implements AwsCalls, AutoCloseable {
         return switch (fault.kind()) {
             case CREDENTIALS, NO_CREDENTIALS ->
                     Optional.of("needs credentials that AWS accepts, see aws-credentials");
-            case CLOCK -> Optional.of("needs a right clock, see aws-clock");
+            case CLOCK -> Optional.of("needs a correct clock, see aws-clock");
             case UNREACHABLE, TIMED_OUT -> Optional.of("needs EC2 to answer, see aws-endpoint");
             default -> Optional.empty();
         };

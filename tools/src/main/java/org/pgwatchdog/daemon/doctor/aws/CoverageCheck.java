@@ -38,7 +38,7 @@ record CoverageCheck(AwsCheckContext scene, Refusals refusals, RouteTableChecks 
     private List<CheckFinding> unread(ApiFault fault) {
         AwsProblem problem = refusals.of(fault);
         return (fault.kind() == FaultKind.DENIED
-                        ? skipped("not allowed to look: " + problem.cause())
+                        ? skipped("no permission to check this: " + problem.cause())
                         : warn(problem))
                 .alone();
     }
@@ -54,7 +54,10 @@ record CoverageCheck(AwsCheckContext scene, Refusals refusals, RouteTableChecks 
                                     .add(subnet.id()));
         }
         if (without.isEmpty()) {
-            return ok("all " + subnets.size() + " subnets of the VPC lead to the VIP").alone();
+            return ok("all "
+                            + subnets.size()
+                            + " subnets of the VPC have a route to the virtual IP")
+                    .alone();
         }
         var findings = new ArrayList<CheckFinding>();
         without.forEach((table, clients) -> findings.add(uncovered(table, clients)));
@@ -68,18 +71,18 @@ record CoverageCheck(AwsCheckContext scene, Refusals refusals, RouteTableChecks 
                 ? warning(
                         Code.MISPLACED,
                         where
-                                + " lose the VIP at the next takeover: the route in "
+                                + " will lose access to the virtual IP at the next takeover: the route in "
                                 + name
-                                + " is not moved",
+                                + " is not updated",
                         "add " + table.id() + " to aws_route_table_ids")
                 : warning(
                         Code.MISPLACED,
                         where
-                                + " cannot reach the VIP: "
+                                + " cannot reach the virtual IP: "
                                 + name
                                 + " has no route to "
                                 + configured.routes().cidr(),
-                        "if there are clients, create the route and let takeovers change it"
+                        "if there are clients, create the route and let pgwatchdog manage it"
                                 + " (aws_route_table_ids, aws_vpc_id)");
     }
 

@@ -27,7 +27,7 @@ record CredentialsCheck(AwsCheckContext scene) {
     private static final Duration ENDING = Duration.ofMinutes(2);
 
     private static final String RENEW =
-            "attach an instance profile, or put fresh keys where these are";
+            "attach an instance profile, or replace the access keys with valid ones";
 
     List<CheckFinding> look() {
         if (!scene.isPlaced()) {
@@ -44,8 +44,8 @@ record CredentialsCheck(AwsCheckContext scene) {
         return fault.kind() == FaultKind.TIMED_OUT
                 ? new AwsProblem(
                         plain.code(),
-                        "no credentials in time: " + fault.message(),
-                        "see aws-metadata: those of the instance come from there")
+                        "timed out waiting for credentials: " + fault.message(),
+                        "see aws-metadata: the instance's credentials come from the metadata service")
                 : plain;
     }
 
@@ -68,7 +68,7 @@ record CredentialsCheck(AwsCheckContext scene) {
         if (end.filter(at -> at.isBefore(now.plus(ENDING))).isPresent()) {
             return warning(
                     Code.CALL_FAILED,
-                    "the credentials of " + origin.place() + " end at " + end.get(),
+                    "the credentials of " + origin.place() + " expire at " + end.get(),
                     RENEW);
         }
         return ok(

@@ -26,8 +26,8 @@ record ElasticIpCheck(AwsCheckContext scene, Refusals refusals, ElasticIp eip) {
             findings.add(
                     warning(
                             Code.CHANGED,
-                            held + ", which is no node of this cluster",
-                            "find out whose it is: the next takeover takes it away from there"));
+                            held + ", which is not a node of this cluster",
+                            "find out who uses the address, because the next takeover will reassign it"));
         }
         NetworkInterface eni = scene.knownInterface();
         eip.settings()
@@ -39,13 +39,12 @@ record ElasticIpCheck(AwsCheckContext scene, Refusals refusals, ElasticIp eip) {
                                         Code.MISPLACED,
                                         "aws_eip_private_ip = '"
                                                 + wanted
-                                                + "' is no address of "
+                                                + "' is not an address of "
                                                 + eni.id()
                                                 + " ("
                                                 + String.join(", ", eni.privateIps())
                                                 + ")",
-                                        "correct it on this node, or leave it out for the"
-                                                + " primary address")));
+                                        "correct it on this node, or remove it to use the primary address")));
         return findings.isEmpty() ? ok(held).alone() : findings;
     }
 }

@@ -69,13 +69,13 @@ final class EndpointCheck {
             return failure(
                     problem.code(),
                     endpoint() + " can be reached, but does not answer in time: " + problem.cause(),
-                    "see the AWS health dashboard, and what lies between (proxy, VPC endpoint)");
+                    "see the AWS health dashboard, and check the network path (proxy, VPC endpoint)");
         }
         return failure(
                 problem.code(),
                 endpoint() + " does not answer: " + problem.cause() + "; " + unreached.get(),
-                "let this node reach it (NAT or VPC endpoint, security group, DNS), or"
-                        + " set aws_endpoint_url_ec2");
+                "allow this node to reach the endpoint (NAT or VPC endpoint, security group,"
+                        + " DNS), or set aws_endpoint_url_ec2");
     }
 
     private CheckFinding slow() {
@@ -85,8 +85,8 @@ final class EndpointCheck {
                         + " answers, but took "
                         + scene.firstAnswer().toMillis()
                         + " ms: a takeover will take that long, too",
-                "see the AWS health dashboard, and what lies between (proxy, VPC endpoint);"
-                        + " aws_api_timeout must be longer");
+                "see the AWS health dashboard, and check the network path (proxy, VPC"
+                        + " endpoint); aws_api_timeout must be longer");
     }
 
     List<CheckFinding> clock() {
@@ -95,12 +95,12 @@ final class EndpointCheck {
         }
         Optional<Duration> measured = probe.get().clockOffset();
         if (measured.isEmpty()) {
-            return skipped("no answer to take the time from, see aws-endpoint").alone();
+            return skipped("no response from which to read the time, see aws-endpoint").alone();
         }
         Duration offset = measured.get();
         long seconds = Math.round(offset.toMillis() / 1000.0);
         if (offset.abs().compareTo(OFFSET_WARN) <= 0) {
-            return ok("agrees with AWS's to a few seconds").alone();
+            return ok("this host's clock is within a few seconds of AWS's").alone();
         }
         var problem =
                 new AwsProblem(
@@ -110,7 +110,7 @@ final class EndpointCheck {
                                 + " s "
                                 + (seconds > 0 ? "ahead of" : "behind")
                                 + " AWS's",
-                        "let chronyd or ntpd set the clock (server 169.254.169.123 on EC2)");
+                        "synchronize the clock with chronyd or ntpd (server 169.254.169.123 on EC2)");
         return (offset.abs().compareTo(OFFSET_FAIL) > 0 ? fail(problem) : warn(problem)).alone();
     }
 

@@ -45,8 +45,8 @@ record HostedZoneCheck(AwsCheckContext scene, Refusals refusals, HostedRecord ho
                     warn(
                             "aws_route53_record = '"
                                     + written
-                                    + "' has capitals, which Route 53 keeps in lower case",
-                            "write it in lower case, as other tools compare it letter by letter"));
+                                    + "' contains uppercase letters, which Route 53 stores in lower case",
+                            "write it in lower case, because other tools compare it case-sensitively"));
         }
         if (settings().ttl().compareTo(TTL_LONG) > 0) {
             findings.add(
@@ -55,7 +55,7 @@ record HostedZoneCheck(AwsCheckContext scene, Refusals refusals, HostedRecord ho
                                     + settings().ttl().toSeconds()
                                     + " s: after a takeover, clients may use the old leader's address"
                                     + " for that long",
-                            "10s, or the longest outage that clients can bear"));
+                            "set it to 10s, or to the longest outage that clients can tolerate"));
         }
         if (zone.privateZone()) {
             findings.addAll(resolvable(zone));
@@ -81,12 +81,12 @@ record HostedZoneCheck(AwsCheckContext scene, Refusals refusals, HostedRecord ho
             return Stream.of(
                     failure(
                             Code.CHANGED,
-                            "there are several record sets of "
+                            "there are several record sets for "
                                     + record
-                                    + ", one is '"
+                                    + ", one of which is '"
                                     + traits.policy()
                                     + "': a takeover changes none of them",
-                            "leave one, or name another record in aws_route53_record"));
+                            "keep only one record set, or specify another record in aws_route53_record"));
         }
         var findings = Stream.<CheckFinding>builder();
         if (!traits.alias().isEmpty()) {
@@ -96,9 +96,8 @@ record HostedZoneCheck(AwsCheckContext scene, Refusals refusals, HostedRecord ho
                             record
                                     + " is an alias of "
                                     + traits.alias()
-                                    + ": a takeover replaces that by the leader's address",
-                            "if the alias is still needed, name another record in"
-                                    + " aws_route53_record"));
+                                    + ": a takeover replaces the alias with the leader's address",
+                            "if the alias is still needed, specify another record in aws_route53_record"));
         }
         if (!traits.policy().isEmpty()) {
             findings.add(
@@ -109,8 +108,7 @@ record HostedZoneCheck(AwsCheckContext scene, Refusals refusals, HostedRecord ho
                                     + " and keeps '"
                                     + traits.policy()
                                     + "'",
-                            "make sure that it suits every node: a health check must not use"
-                                    + " one node's address"));
+                            "make sure that this policy suits every node: a health check must not use one node's address"));
         }
         return findings.build();
     }
@@ -125,8 +123,8 @@ record HostedZoneCheck(AwsCheckContext scene, Refusals refusals, HostedRecord ho
                                 settings().record()
                                         + " is a CNAME of "
                                         + found.get().text()
-                                        + ": a takeover cannot give it an address",
-                                "delete the CNAME, or name another record in aws_route53_record")
+                                        + ": a takeover cannot assign an address to it",
+                                "delete the CNAME, or specify another record in aws_route53_record")
                         .alone()
                 : List.of();
     }

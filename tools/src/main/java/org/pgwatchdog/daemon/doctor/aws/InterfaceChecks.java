@@ -35,7 +35,7 @@ record InterfaceChecks(AwsCheckContext scene, Refusals refusals, boolean fix) {
         return failure(
                 Code.MISPLACED,
                 eni.id() + " is attached to " + holder + ", not to this instance " + instance,
-                "correct aws_network_interface_id, or leave it out");
+                "correct aws_network_interface_id, or remove the setting");
     }
 
     /// Checks the interface to which the routes lead. If answers leave through another interface, that one is checked
@@ -44,7 +44,8 @@ record InterfaceChecks(AwsCheckContext scene, Refusals refusals, boolean fix) {
         NetworkInterface eni = scene.knownInterface();
         var findings = new ArrayList<CheckFinding>();
         findings.add(judged(eni, new Eni(eni.id()).dropsPackets(), routes));
-        String remedy = ", or aws_fix_source_dest_check = on, or let answers leave by " + eni.id();
+        String remedy =
+                ", or set aws_fix_source_dest_check = on, or route responses through " + eni.id();
         scene.answering()
                 .ifPresent(other ->
                         findings.add(
@@ -54,9 +55,9 @@ record InterfaceChecks(AwsCheckContext scene, Refusals refusals, boolean fix) {
 
     private CheckFinding judged(NetworkInterface eni, AwsProblem ifOn, RouteTableSettings routes) {
         if (!eni.sourceDestCheck()) {
-            return ok("is off for " + eni.id());
+            return ok("the source/destination check is off for " + eni.id());
         }
-        AwsProblem problem = ifOn.withRemedy("pgwatchdog doctor --fix, or " + ifOn.remedy());
+        AwsProblem problem = ifOn.withRemedy("run pgwatchdog doctor --fix, or " + ifOn.remedy());
         if (fix && !eni.isForeignTo(scene.here(Place::instanceId))) {
             return fixed(eni, problem);
         }
@@ -66,7 +67,10 @@ record InterfaceChecks(AwsCheckContext scene, Refusals refusals, boolean fix) {
     private CheckFinding fixed(NetworkInterface eni, AwsProblem problem) {
         Optional<ApiFault> refused = new Eni(eni.id()).switchCheckOff(scene).failure();
         if (refused.isEmpty()) {
-            return ok("was on for " + eni.id() + " and has been switched off (--fix)");
+            return ok(
+                    "the source/destination check was on for "
+                            + eni.id()
+                            + " and has been switched off (--fix)");
         }
         AwsProblem why = refusals.of(refused.get());
         return failure(

@@ -59,7 +59,7 @@ record MetadataCheck(AwsCheckContext scene) {
             case ApiResult.Failed<Place>(var fault) ->
                     failure(
                             AwsProblem.of(fault).code(),
-                            "where this node is: " + fault.text(),
+                            "could not determine this node's location: " + fault.text(),
                             "set aws_region and aws_network_interface_id");
         };
     }
@@ -82,7 +82,7 @@ record MetadataCheck(AwsCheckContext scene) {
                 fault.kind() == FaultKind.DENIED
                         ? "aws ec2 modify-instance-metadata-options --instance-id ID"
                                 + " --http-endpoint enabled"
-                        : "run this on the instance itself and let 169.254.169.254 through, or set"
+                        : "run this on the instance itself and allow access to 169.254.169.254, or set"
                                 + " aws_region and aws_network_interface_id";
         return AwsProblem.of(fault).withRemedy(remedy);
     }

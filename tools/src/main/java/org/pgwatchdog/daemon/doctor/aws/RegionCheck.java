@@ -39,7 +39,9 @@ record RegionCheck(AwsCheckContext scene) {
                         warning(
                                 Code.MISPLACED,
                                 said + ", but this instance is in " + own,
-                                "set aws_region = '" + own + "', or correct the other"))
+                                "set aws_region = '"
+                                        + own
+                                        + "', or correct the region where it is defined"))
                 .orElseGet(() -> ok(said))
                 .alone();
     }

@@ -49,17 +49,16 @@ record RightsCheck(AwsCheckContext scene, Refusals refusals, Optional<RouteTable
         if (vip.secondaryAddress()) {
             findings.add(
                     skipped(
-                            "AssignPrivateIpAddresses and UnassignPrivateIpAddresses know no dry run:"
-                                    + " only a takeover proves the right"));
+                            "AssignPrivateIpAddresses and UnassignPrivateIpAddresses do not support dry"
+                                    + " runs, so only a takeover can verify the permission"));
         }
         if (vip.route53().isPresent()) {
             findings.add(
                     skipped(
-                            "ChangeResourceRecordSets knows no dry run: only a takeover proves the"
-                                    + " right"));
+                            "ChangeResourceRecordSets does not support dry runs, so only a takeover can verify the permission"));
         }
         findings.addAll(asked(probes));
-        return findings.isEmpty() ? skipped("there is nothing to be asked").alone() : findings;
+        return findings.isEmpty() ? skipped("there are no permissions to check").alone() : findings;
     }
 
     private List<Probe> ofRoutes(RouteTableChecks known, NetworkInterface eni) {
@@ -100,7 +99,7 @@ record RightsCheck(AwsCheckContext scene, Refusals refusals, Optional<RouteTable
         if (address.free()) {
             findings.add(
                     skipped(
-                            "DisassociateAddress cannot be asked about while "
+                            "DisassociateAddress cannot be checked while "
                                     + id
                                     + " has no association"));
             return List.of(associate);
@@ -131,8 +130,8 @@ record RightsCheck(AwsCheckContext scene, Refusals refusals, Optional<RouteTable
                                         probe.action()
                                                 + " "
                                                 + probe.target()
-                                                + " was done although it was a dry run",
-                                        "this is not AWS: dry runs of this endpoint prove nothing"));
+                                                + " was executed although it was a dry run",
+                                        "this endpoint is not AWS, so its dry runs do not verify permissions"));
                 case ApiResult.Failed<?>(var fault) ->
                         judged(probe, fault)
                                 .ifPresentOrElse(
@@ -160,7 +159,7 @@ record RightsCheck(AwsCheckContext scene, Refusals refusals, Optional<RouteTable
                                     probe.action()
                                             + " "
                                             + probe.target()
-                                            + ": AWS judged the change before the right: "
+                                            + ": AWS rejected the change before it checked the permission: "
                                             + fault.code()));
             case THROTTLED, BUSY -> Optional.of(warn(refusals.of(fault)));
             case NOT_FOUND,

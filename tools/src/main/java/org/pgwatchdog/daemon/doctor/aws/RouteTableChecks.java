@@ -81,13 +81,13 @@ final class RouteTableChecks {
                     failure(
                             Code.MISPLACED,
                             table.id()
-                                    + " is of "
+                                    + " belongs to "
                                     + table.vpcId()
-                                    + ", where no route can lead to "
+                                    + ", where no route can point to "
                                     + eni.id()
-                                    + " of "
+                                    + " in "
                                     + eni.vpcId(),
-                            "name route tables of this node's VPC only"));
+                            "specify only route tables of this node's VPC"));
             return findings;
         }
         Optional<RouteTable.Route> route = table.routeTo(cidr);
@@ -113,21 +113,21 @@ final class RouteTableChecks {
     }
 
     private Optional<AwsProblem> suspicion(RouteTable table, RouteTable.Route route) {
-        String where = "the route of " + table.id() + " to " + cidr + " leads to " + route.text();
+        String where = "the route of " + table.id() + " to " + cidr + " points to " + route.text();
         if (route.blackhole()) {
             return Optional.of(
                     new AwsProblem(
                             Code.CHANGED,
                             where,
-                            "nobody reaches the VIP through it until a leader takes over: start the"
-                                    + " cluster, or pgwatchdog switchover"));
+                            "clients cannot reach the virtual IP through this table until a leader takes"
+                                    + " over: start the cluster, or run pgwatchdog switchover"));
         }
         if (route.interfaceId().isEmpty() || !scene.isOfClusterInterface(route.interfaceId())) {
             return Optional.of(
                     new AwsProblem(
                             Code.CHANGED,
-                            where + ", which is no node of this cluster",
-                            "find out whether another cluster uses the same VIP"));
+                            where + ", which is not a node of this cluster",
+                            "find out whether another cluster uses the same virtual IP"));
         }
         return Optional.empty();
     }

@@ -44,7 +44,7 @@ record VipRangeCheck(AwsCheckContext scene, Refusals refusals, InetAddress addre
                     warn(
                             "vip_prefix_length = "
                                     + scene.subject().prefixLength()
-                                    + ": this host would take the whole range for local",
+                                    + ": this host would treat the whole range as local",
                             "vip_prefix_length = " + bits));
         }
         return findings.isEmpty()
@@ -95,8 +95,8 @@ record VipRangeCheck(AwsCheckContext scene, Refusals refusals, InetAddress addre
         if (range.filter(this::isReserved).isPresent()) {
             return failure(
                     Code.MISPLACED,
-                    "The VIP address " + ip() + " is one of those AWS keeps of " + cidr,
-                    "choose another: not the first four of the subnet, nor the last");
+                    "The VIP address " + ip() + " is reserved by AWS in " + cidr,
+                    "choose another address; AWS reserves the first four addresses and the last address of a subnet");
         }
         return ok(ip() + " is inside of " + cidr);
     }

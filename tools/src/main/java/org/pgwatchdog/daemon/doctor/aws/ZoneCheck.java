@@ -21,7 +21,7 @@ record ZoneCheck(AwsCheckContext scene, Refusals refusals, String zone) {
     List<CheckFinding> look() {
         String wanted = zone.isEmpty() ? own() : zone;
         if (wanted.isEmpty()) {
-            return skipped("the metadata do not say which zone this is").alone();
+            return skipped("the instance metadata does not contain the Availability Zone").alone();
         }
         return scene.ask(terms -> scene.clients().ec2().availabilityZone(wanted, terms))
                 .fold(this::judged, fault -> fail(problem(fault)))
@@ -32,7 +32,7 @@ record ZoneCheck(AwsCheckContext scene, Refusals refusals, String zone) {
         AwsProblem plain = refusals.of(fault);
         return fault.is(FaultKind.INVALID, FaultKind.NOT_FOUND)
                 ? plain.withRemedy(
-                        "correct aws_availability_zone, or leave it out for this node's own")
+                        "correct aws_availability_zone, or remove the setting to use this node's zone")
                 : plain;
     }
 
@@ -42,12 +42,12 @@ record ZoneCheck(AwsCheckContext scene, Refusals refusals, String zone) {
             return warning(
                     Code.MISPLACED,
                     "aws_availability_zone is " + name + ", but this node is in " + own(),
-                    "correct aws_availability_zone on this node, or leave it out");
+                    "correct aws_availability_zone on this node, or remove the setting");
         }
         String messages = String.join("; ", found.messages());
         return switch (found.state()) {
             case AVAILABLE -> ok(name + " is available");
-            case INFORMATION -> ok(name + " is available, AWS says: " + messages);
+            case INFORMATION -> ok(name + " is available, but AWS reports: " + messages);
             case IMPAIRED, UNAVAILABLE, CONSTRAINED, UNKNOWN ->
                     warning(
                             Code.CALL_FAILED,
@@ -55,7 +55,7 @@ record ZoneCheck(AwsCheckContext scene, Refusals refusals, String zone) {
                                     + " is "
                                     + found.state().word()
                                     + (found.messages().isEmpty() ? "" : ": " + messages),
-                            "see the AWS health dashboard; lead from another zone meanwhile");
+                            "see the AWS health dashboard; meanwhile, move the leader to another zone");
         };
     }
 

@@ -52,7 +52,7 @@ public final class CheckRun {
                     CheckFinding.fail(
                                     new AwsProblem(
                                             AwsProblem.Code.INTERNAL,
-                                            "the check itself broke: " + broken,
+                                            "the check failed with an internal error: " + broken,
                                             "report this, with the output of doctor --json"))
                             .alone();
         }
@@ -71,7 +71,7 @@ public final class CheckRun {
     private static List<CheckFinding> late(Check check, Duration limit) {
         return CheckFinding.fail(
                         "no result within " + limit.toMillis() + " ms",
-                        "see the other findings: something it depends on does not answer")
+                        "see the other findings: something that this check depends on does not answer")
                 .by(check.id(), limit)
                 .alone();
     }

@@ -66,10 +66,10 @@ record BackendStatusCheck(WatchdogSettings settings, DaemonView daemon) {
                         fail(
                                 "backend "
                                         + primary.id()
-                                        + " is a primary, but this node does not know it as such, so its clients may be"
-                                        + " unable to write",
-                                "promote no other one; pgwatchdog status shows whether there is a leader, and"
-                                        + " pgwatchdog events there whether a failover is still under way"))
+                                        + " is a primary, but this node does not recognize it as the primary, so its"
+                                        + " clients may be unable to write",
+                                "do not promote another server; pgwatchdog status shows whether there is a"
+                                        + " leader, and pgwatchdog events on the leader shows whether a failover is still in progress"))
                 .orElseGet(() ->
                         fail(
                                 "no backend is the primary, so clients cannot write",
@@ -80,18 +80,18 @@ record BackendStatusCheck(WatchdogSettings settings, DaemonView daemon) {
         return warn(
                 "backend "
                         + id
-                        + " receives nothing from the primary, so clients read old rows there",
+                        + " receives no WAL from the primary, so clients read stale data there",
                 "pcp_detach_node -n " + id + "; then " + catchUp(id));
     }
 
     private static String catchUp(int id) {
-        return "see PostgreSQL's log there (a missing replication slot?), or copy the primary anew: "
+        return "see its server log (a replication slot may be missing), or rebuild the standby from a base backup: "
                 + copy(id);
     }
 
     /// PostgreSQL must not run there: `pcp_recovery_node` would replace the files below it, and fail.
     private static String copy(int id) {
-        return "stop PostgreSQL there, then pcp_recovery_node -n " + id;
+        return "stop PostgreSQL there, then run pcp_recovery_node -n " + id;
     }
 
     private static Optional<CheckFinding> detached(
@@ -105,9 +105,9 @@ record BackendStatusCheck(WatchdogSettings settings, DaemonView daemon) {
                             served
                                     ? warn(
                                             backend
-                                                    + " is a second primary; it is detached, but whoever connects"
-                                                    + " to it directly writes to the wrong one",
-                                            copy(id) + "; or pg_rewind, then " + attach)
+                                                    + " is a second primary; it is detached, but clients that connect to it directly"
+                                                    + " write to the wrong server",
+                                            copy(id) + "; or run pg_rewind, then " + attach)
                                     : fail(
                                             "clients cannot write: "
                                                     + backend
@@ -118,13 +118,14 @@ record BackendStatusCheck(WatchdogSettings settings, DaemonView daemon) {
                             late
                                     ? warn(
                                             backend
-                                                    + " is detached, and receives nothing from the primary",
+                                                    + " is detached, and receives no WAL from the primary",
                                             catchUp(id))
                                     : warn(
                                             backend
                                                     + " is a standby that answers, but it is detached",
-                                            attach
-                                                    + ", if it follows the primary; or auto_failback = on"));
+                                            "run "
+                                                    + attach
+                                                    + " if it follows the primary, or set auto_failback = on"));
             case UNKNOWN -> Optional.empty();
         };
     }

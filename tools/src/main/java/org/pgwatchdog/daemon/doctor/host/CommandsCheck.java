@@ -30,7 +30,7 @@ record CommandsCheck(NodeSubject subject) {
                             ? fail(problem.text(), REMEDY)
                             : warn(
                                     problem.text(),
-                                    "correct it, or chmod o-w what others may change"));
+                                    "correct it, or run chmod o-w on the files that other users can modify"));
         }
         Map<String, String> commands = commands();
         commands.forEach((key, text) ->
@@ -76,7 +76,7 @@ record CommandsCheck(NodeSubject subject) {
                                     key + ": " + file + " is not executable for this user",
                                     "chmod +x " + file));
             case ShellProgram.ChangeableByOthers(var file) ->
-                    Optional.of(warn(key + ": anybody may change " + file, "chmod o-w " + file));
+                    Optional.of(warn(key + ": any user can modify " + file, "chmod o-w " + file));
             case ShellProgram.InOrder _ -> Optional.empty();
         };
     }
@@ -98,12 +98,11 @@ record CommandsCheck(NodeSubject subject) {
                         warn(
                                 "without "
                                         + key
-                                        + " the other standbys receive nothing after a failover: they are"
-                                        + " detached, and if the new primary fails, none can take over",
+                                        + " the other standbys receive no WAL after a failover: they are detached, and"
+                                        + " if the new primary fails, none can take over",
                                 "set "
                                         + key
-                                        + " (Pgpool-II's example has one), unless their primary_conninfo finds the"
-                                        + " new primary by itself"))
+                                        + " (Pgpool-II's example has one), unless their primary_conninfo finds the new primary automatically"))
                 : Optional.empty();
     }
 
@@ -117,10 +116,10 @@ record CommandsCheck(NodeSubject subject) {
                 .map(script ->
                         warn(
                                 script
-                                        + " deletes a standby's data without asking whether the new primary is there; if"
-                                        + " that fails in this moment, the last copy is lost",
-                                "before the deletion, write: pg_isready -h HOST -p PORT || exit 1, with host and"
-                                        + " port of the new primary (%H, %r)"));
+                                        + " deletes a standby's data without checking that the new primary is running;"
+                                        + " if the new primary fails at that moment, the last copy is lost",
+                                "before the deletion, add: pg_isready -h HOST -p PORT || exit 1, with the host"
+                                        + " and port of the new primary (%H, %r)"));
     }
 
     /// Checks for `ping`, which is needed to verify an address that was raised by commands.
@@ -146,6 +145,6 @@ record CommandsCheck(NodeSubject subject) {
         names.addAll(commands.keySet());
         return names.isEmpty()
                 ? "no command is configured"
-                : "the programs are in order: " + String.join(", ", names);
+                : "the programs are usable: " + String.join(", ", names);
     }
 }

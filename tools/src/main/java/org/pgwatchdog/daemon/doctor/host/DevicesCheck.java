@@ -21,7 +21,7 @@ import org.pgwatchdog.vip.DeviceNames;
 /// `devices`: every network interface that the configuration names exists and is up. That includes interfaces for
 /// heartbeats, monitored ones, and those in the commands that raise the address.
 record DevicesCheck(NodeSubject subject) {
-    private static final String REMEDY = "correct it; ip -brief link names the interfaces";
+    private static final String REMEDY = "correct the name; ip -brief link lists the interfaces";
 
     /// The words in a command after which an interface follows.
     private static final Set<String> BEFORE_DEVICE = Set.of("dev", "-I", "--interface");

@@ -57,7 +57,7 @@ final class EncryptionCheck {
                         .collect(Collectors.joining("; "));
         return mode == PeerTlsMode.OPTIONAL
                 ? warn(
-                        "peer_tls is 'optional', so a recorded greeting is accepted in the name of any node; "
+                        "peer_tls is 'optional', so a replayed handshake can impersonate any node; "
                                 + text,
                         "remove the setting and reload when the downgrade is complete")
                 : ok(text);

@@ -43,7 +43,7 @@ record FencingCheck(WatchdogSettings settings, Path root) {
                             "primary_fencing is on, but no backend with a backend_data_directory<N> is on this"
                                     + " host",
                             "correct backend_hostname<N> and backend_data_directory<N>, or set"
-                                    + " primary_fencing = off here")
+                                    + " primary_fencing = off on this node")
                     .alone();
         }
         List<CheckFinding> findings = new ArrayList<>();
@@ -64,8 +64,8 @@ record FencingCheck(WatchdogSettings settings, Path root) {
                                                 + " primary_fencing = off"))
                         .or(() -> otherServer(name, server))
                         .or(() -> dropIn(name, server));
-        return problem.orElseGet(
-                        () -> ok(name + server.dataDirectory() + " can be suspended and ended"))
+        return problem.orElseGet(() ->
+                        ok(name + server.dataDirectory() + " can be suspended and terminated"))
                 .alone();
     }
 
@@ -79,7 +79,7 @@ record FencingCheck(WatchdogSettings settings, Path root) {
                         ? Optional.of(
                                 fail(
                                         name
-                                                + "no process of PostgreSQL is visible, but "
+                                                + "no PostgreSQL process is visible, but "
                                                 + data.path()
                                                 + " has a postmaster.pid",
                                         "if it runs in a container, run pgwatchdog where its processes are"
@@ -93,7 +93,7 @@ record FencingCheck(WatchdogSettings settings, Path root) {
                                     name
                                             + "the server in "
                                             + data.path()
-                                            + " listens at port "
+                                            + " listens on port "
                                             + actual.getAsInt()
                                             + ", not "
                                             + port,
@@ -109,7 +109,7 @@ record FencingCheck(WatchdogSettings settings, Path root) {
         Optional<String> unit = PostgresUnit.of(root, data);
         if (unit.isEmpty()) {
             return unfenced(
-                    name + "what starts PostgreSQL",
+                    name + "the program that starts PostgreSQL",
                     "run " + FenceDropIn.SCRIPT + " before each start (docs/safety.md)");
         }
         FenceDropIn wanted = new FenceDropIn(unit.get(), stateDirectory(), data);
@@ -133,7 +133,7 @@ record FencingCheck(WatchdogSettings settings, Path root) {
                             fail(
                                     name
                                             + file
-                                            + " does not keep a replaced primary from starting: "
+                                            + " does not prevent a replaced primary from starting: "
                                             + fault,
                                     REPAIR));
         } catch (IOException e) {
@@ -150,7 +150,7 @@ record FencingCheck(WatchdogSettings settings, Path root) {
             return Optional.of(
                     warn(
                             unit
-                                    + " may not ask pgwatchdog before a start: systemd did not say in time",
+                                    + " may not consult pgwatchdog before it starts: the query to systemd timed out",
                             "run pgwatchdog doctor again"));
         }
         // On a host without D-Bus systemd answers only root, and the file has to do.
@@ -172,8 +172,8 @@ record FencingCheck(WatchdogSettings settings, Path root) {
         return Optional.of(
                 warn(
                         starter
-                                + " does not ask pgwatchdog before a start: after a crash of the host a replaced"
-                                + " primary accepts writes until pgwatchdog runs",
+                                + " does not consult pgwatchdog before a start: after a crash of the host, a"
+                                + " replaced primary accepts writes until pgwatchdog runs",
                         remedy));
     }
 

@@ -14,33 +14,35 @@ import org.pgwatchdog.vip.guard.ServiceGuard;
 /// `guard`: the virtual IP is released when the process ends, whatever kills it.
 record GuardCheck(NodeSubject subject, VipGuards guards) {
     private static final String REMEDY =
-            "install pgwatchdog-guard.socket and pgwatchdog-guard@.service beside the daemon's unit, and name"
-                    + " the socket in its environment ("
+            "install pgwatchdog-guard.socket and pgwatchdog-guard@.service in addition to"
+                    + " the daemon's unit, and specify the socket in the daemon's environment ("
                     + VipGuards.SERVICE_VARIABLE
-                    + "); in a container set vip_bound_to_process = on; until then a successor waits for the end of the"
-                    + " lease (docs/safety.md)";
+                    + "); in a container set vip_bound_to_process = on; until then a new leader must"
+                    + " wait until the lease expires (docs/safety.md)";
 
     List<CheckFinding> look() {
         Optional<String> reason = guards.whyMayLinger(subject.vip());
         if (reason.isEmpty()) {
-            return ok("drops the address if the daemon is killed").alone();
+            return ok("the guard releases the virtual IP if the daemon is killed").alone();
         }
         if (subject.vip().local() && VipGuards.lackIp()) {
             return warn(
-                            "cannot drop the address if the daemon is killed: " + reason.get(),
-                            "install iproute2; until then a successor waits for the end of the lease")
+                            "the guard cannot release the virtual IP if the daemon is killed: "
+                                    + reason.get(),
+                            "install iproute2; until then a new leader must wait until the lease expires")
                     .alone();
         }
         Optional<Path> socket = guards.service();
         if (socket.isEmpty()) {
-            return warn("may be killed together with the daemon: " + reason.get(), REMEDY).alone();
+            return warn("the guard may be killed together with the daemon: " + reason.get(), REMEDY)
+                    .alone();
         }
         try {
             ServiceGuard.probe(socket.get());
-            return ok("stands ready outside of the daemon's service").alone();
+            return ok("a guard is available outside of the daemon's service").alone();
         } catch (IOException e) {
             return warn(
-                            "none outside of the daemon's service: "
+                            "no guard is available outside of the daemon's service: "
                                     + socket.get()
                                     + ": "
                                     + e.getMessage(),

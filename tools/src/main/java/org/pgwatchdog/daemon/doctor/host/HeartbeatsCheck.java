@@ -33,7 +33,7 @@ final class HeartbeatsCheck {
     /// @param known the status of the running daemon
     static List<CheckFinding> findings(int port, Optional<Status> known) {
         if (known.isEmpty()) {
-            return skipped("needs the running daemon, which hears them").alone();
+            return skipped("needs the running daemon, which receives the heartbeats").alone();
         }
         List<CheckFinding> found = new ArrayList<>();
         for (Status.Node node : known.get().nodes()) {
@@ -42,15 +42,16 @@ final class HeartbeatsCheck {
                         fail(
                                 "node "
                                         + node.id()
-                                        + " is connected, but no heartbeat comes from it",
-                                "compare wd_authkey on both; if it is the same, open UDP "
+                                        + " is connected, but no heartbeat is received from it",
+                                "compare wd_authkey on both nodes; if it is the same, open UDP "
                                         + port
                                         + " in this host's firewall (firewall-cmd --permanent --add-port="
                                         + port
-                                        + "/udp, then --reload), and on the way from there"));
+                                        + "/udp, then --reload), and in any firewall between the nodes"));
             }
         }
-        return okIfNone(found, "UDP " + port + ": they come from all nodes that are connected");
+        return okIfNone(
+                found, "UDP " + port + ": heartbeats are received from all connected nodes");
     }
 
     private static boolean isSilent(Status.Node node) {

@@ -68,7 +68,7 @@ record LoginsCheck(WatchdogSettings settings) {
                         sighting.outcome() instanceof ProbeOutcome.Answered
                                 ? warn(
                                         refuses
-                                                + "and is asked as health_check_user instead: "
+                                                + "so it is queried as health_check_user instead: "
                                                 + failed.reason(),
                                         remedy)
                                 : fail(
@@ -87,8 +87,7 @@ record LoginsCheck(WatchdogSettings settings) {
                     warn(
                             "backend "
                                     + target.id()
-                                    + " refuses health_check_user, so the check only sees that it"
-                                    + " answers: "
+                                    + " refuses health_check_user, so the check only verifies that the server responds: "
                                     + failed.reason(),
                             "correct health_check_user, health_check_password, health_check_database"));
         }

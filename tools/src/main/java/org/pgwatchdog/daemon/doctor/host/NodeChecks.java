@@ -31,12 +31,13 @@ record NodeChecks(NodeSubject subject) {
     List<CheckFinding> configuration() {
         if (subject.warnings().isEmpty()) {
             return ok(subject.files().size() == 1
-                            ? subject.files().getFirst() + " is in order"
-                            : subject.files().size() + " files are in order")
+                            ? subject.files().getFirst() + " is valid"
+                            : subject.files().size() + " files are valid")
                     .alone();
         }
         return subject.warnings().stream()
-                .map(one -> warn(one.toString(), "correct the line, then pgwatchdog check-config"))
+                .map(one ->
+                        warn(one.toString(), "correct the line, then run pgwatchdog check-config"))
                 .toList();
     }
 
@@ -51,9 +52,9 @@ record NodeChecks(NodeSubject subject) {
                         names.ownHost()
                                 + " = '"
                                 + self.host()
-                                + "' is no own address of this host, so "
+                                + "' is not an address of this host, so "
                                 + (names.isOld() ? "this name" : "node id " + self.id())
-                                + " belongs to another one",
+                                + " belongs to another host",
                         "correct " + names.identity() + ", or set wd_listen_address")
                 .alone();
     }
@@ -61,8 +62,8 @@ record NodeChecks(NodeSubject subject) {
     List<CheckFinding> key() {
         if (subject.settings().auth().key().isEmpty()) {
             return warn(
-                            "wd_authkey is empty: any host that reaches the port may join and lead",
-                            "stop all nodes, and set the same wd_authkey on each, best as file:PATH")
+                            "wd_authkey is empty: any host that reaches the port can join the cluster and become the leader",
+                            "stop all nodes, and set the same wd_authkey on each, preferably as file:PATH")
                     .alone();
         }
         WatchdogSettings.Auth auth = subject.settings().auth();
@@ -90,10 +91,10 @@ record NodeChecks(NodeSubject subject) {
                 .filter(source -> isReadableByAll(source.file()))
                 .map(source ->
                         warn(
-                                "wd_authkey stands in " + source + ", which every user may read",
-                                "chmod 640 " + source.file() + ", or wd_authkey = 'file:PATH'"))
+                                "wd_authkey is stored in " + source + ", which every user can read",
+                                "chmod 640 " + source.file() + ", or set wd_authkey = 'file:PATH'"))
                 .ifPresent(findings::add);
-        return okIfNone(findings, "is set");
+        return okIfNone(findings, "wd_authkey is set");
     }
 
     List<CheckFinding> directories() {
@@ -125,7 +126,7 @@ record NodeChecks(NodeSubject subject) {
                                     + state
                                     + ", so this node cannot vote: "
                                     + problem.getMessage(),
-                            "make room on its disk, or mount it so that the daemon's user may write there"));
+                            "free some space on its disk, or mount it so that the daemon's user may write there"));
         }
         wanted.putIfAbsent(state, "state_dir");
         return okIfNone(

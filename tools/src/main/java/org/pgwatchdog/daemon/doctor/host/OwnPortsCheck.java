@@ -33,14 +33,16 @@ record OwnPortsCheck(WatchdogSettings settings, WrittenNames names, DaemonView d
         String needed =
                 String.join(", ", ports.stream().filter(Port::isNeeded).map(Port::text).toList());
         return switch (daemon.state()) {
-            case RUNS -> ok("the running daemon has " + needed).alone();
+            case RUNS -> ok("the running daemon listens on " + needed).alone();
             case FORBIDDEN ->
                     skipped(
-                                    "a daemon seems to run, and this user may not ask it: run this as"
-                                            + " the daemon's user")
+                                    "a daemon appears to be running, but this user has no permission to query it:"
+                                            + " run this as the daemon's user")
                             .alone();
             case SILENT ->
-                    skipped("a daemon runs here, but does not answer; it should have " + needed)
+                    skipped(
+                                    "a daemon is running on this host, but does not answer; it should listen on "
+                                            + needed)
                             .alone();
             case ABSENT -> {
                 var findings = new ArrayList<CheckFinding>();
@@ -108,8 +110,9 @@ record OwnPortsCheck(WatchdogSettings settings, WrittenNames names, DaemonView d
             return Optional.empty();
         } catch (IOException taken) {
             String text =
-                    port.text()
-                            + " cannot be listened on at "
+                    "cannot listen on "
+                            + port.text()
+                            + " at "
                             + address.getHostString()
                             + ": "
                             + taken.getMessage();
@@ -117,11 +120,13 @@ record OwnPortsCheck(WatchdogSettings settings, WrittenNames names, DaemonView d
                     port.isNeeded()
                             ? fail(
                                     text,
-                                    "find out who has it (ss -lunpt); a pgpool with use_watchdog = on, or"
-                                            + " another pgwatchdog?")
+                                    "find the process that uses the port (ss -lunpt); it may be Pgpool-II with"
+                                            + " use_watchdog = on, or another pgwatchdog")
                             : warn(
                                     text + "; the daemon works without it",
-                                    "give " + port.key() + " another port, or '' for none"));
+                                    "set "
+                                            + port.key()
+                                            + " to another port, or to '' to disable it"));
         }
     }
 }

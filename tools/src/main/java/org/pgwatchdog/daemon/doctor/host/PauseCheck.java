@@ -20,7 +20,7 @@ final class PauseCheck {
         return status.get().paused()
                 ? warn(
                         "the cluster is paused: if the leader fails, no other node takes over",
-                        "pgwatchdog resume, when the maintenance is over")
+                        "run pgwatchdog resume when the maintenance is complete")
                 : ok("the cluster is not paused");
     }
 }

@@ -41,7 +41,8 @@ final class PoolChecks {
     private static final Set<String> EVERY_ADDRESS = Set.of("*", "0.0.0.0", "::");
     private static final Set<String> ON = Set.of("on", "true", "yes", "1");
     private static final String REMEDY_IF_FULL =
-            "see who is connected (pcp_proc_info); raise num_init_children, or end idle clients by client_idle_limit";
+            "check which clients are connected (pcp_proc_info); increase"
+                    + " num_init_children, or disconnect idle clients with client_idle_limit";
     private static final String FOLLOW_PRIMARY = "follow_primary_command";
     private static final String ON_SHUTDOWN = "failover_on_backend_shutdown";
     private static final List<String> HOOKS =
@@ -62,7 +63,7 @@ final class PoolChecks {
     }
 
     List<CheckFinding> running() {
-        String where = "pgpool at port " + settings.local().port();
+        String where = "Pgpool-II on port " + settings.local().port();
         if (!answers.get()) {
             return (isAlive()
                             ? warn(
@@ -72,12 +73,12 @@ final class PoolChecks {
                                     REMEDY_IF_FULL)
                             : warn(
                                     where + " does not answer",
-                                    "start pgpool: a leader without one serves no client"))
+                                    "start Pgpool-II: a leader without it cannot serve clients"))
                     .alone();
         }
         if (isFull()) {
             return warn(
-                            where + " serves no further client: all of its processes are in use",
+                            where + " cannot accept more clients: all of its processes are in use",
                             REMEDY_IF_FULL)
                     .alone();
         }
@@ -95,7 +96,7 @@ final class PoolChecks {
                                                 : String.join(", ", listening))
                                         + " only, and refuses the clients of the virtual IP "
                                         + vip.get(),
-                                "listen_addresses = '*' in pgpool's own file, then restart pgpool"))
+                                "set listen_addresses = '*' in Pgpool-II's configuration file, then restart Pgpool-II"))
                 .alone();
     }
 
@@ -105,16 +106,15 @@ final class PoolChecks {
                 .map(entry ->
                         fail(
                                 entry.source()
-                                        + ": use_watchdog = on: the local pgpool would run a watchdog of"
-                                        + " its own on this node's wd_port",
-                                "use_watchdog = off in pgpool's own file, then restart pgpool"))
-                .orElseGet(() -> ok("is off for the local pgpool"))
+                                        + ": use_watchdog = on: the local Pgpool-II would run its built-in watchdog on this node's wd_port",
+                                "set use_watchdog = off in Pgpool-II's configuration file, then restart Pgpool-II"))
+                .orElseGet(() -> ok("use_watchdog is off for the local Pgpool-II"))
                 .alone();
     }
 
     List<CheckFinding> pcp() {
         if (!answers.get()) {
-            return skipped("needs a running pgpool, see local-pgpool").alone();
+            return skipped("needs a running Pgpool-II, see local-pgpool").alone();
         }
         BridgeSettings bridge = settings.bridge();
         return (switch (client().nodeCount()) {
@@ -134,7 +134,7 @@ final class PoolChecks {
                                             + " into pcp.conf, and its password into"
                                             + " bridge_pcp_passfile");
                     case PcpOutcome.Refused<Integer> refused ->
-                            fail(refused.line(), "see pgpool's log");
+                            fail(refused.line(), "see the log of Pgpool-II");
                     case PcpOutcome.Unreachable<Integer> gone -> noPcp(gone.line());
                     case PcpOutcome.TimedOut<Integer> late -> noPcp(late.line());
                     case PcpOutcome.Broken<Integer> broken -> noPcp(broken.line());
@@ -152,7 +152,8 @@ final class PoolChecks {
 
     private static CheckFinding noPcp(String reason) {
         return fail(
-                reason, "correct bridge_pcp_host and pcp_port, and pgpool's pcp_listen_addresses");
+                reason,
+                "correct bridge_pcp_host and pcp_port, and Pgpool-II's pcp_listen_addresses");
     }
 
     List<CheckFinding> hooks() {
@@ -166,32 +167,32 @@ final class PoolChecks {
         }
         if (!missing.isEmpty()) {
             return warn(
-                            "pgpool does not report its failovers to pgwatchdog: no pgwatchdog notify in its "
+                            "Pgpool-II does not report its failovers to pgwatchdog: pgwatchdog notify is missing from its "
                                     + String.join(", ", missing),
-                            "put the lines of pgwatchdog notify --help into pgpool's own file")
+                            "add the lines shown by pgwatchdog notify --help to Pgpool-II's configuration file")
                     .alone();
         }
         if (mayCrash()) {
             return warn(
-                            "pgpool's commands have %N or %S, on which its release crashes if it knows no primary",
-                            "pgwatchdog setup --edit-pgpool, then restart pgpool")
+                            "Pgpool-II's commands contain %N or %S, which crash this release if no primary is known",
+                            "run pgwatchdog setup --edit-pgpool, then restart Pgpool-II")
                     .alone();
         }
         if (poolEntry(ON_SHUTDOWN).filter(entry -> ON.contains(entry.value())).isPresent()) {
             return warn(
-                            "pgpool detaches a backend as soon as that is restarted: if it is the primary, clients"
-                                    + " cannot write for search_primary_node_timeout",
-                            ON_SHUTDOWN + " = off in pgpool's own file")
+                            "Pgpool-II detaches a backend as soon as the backend is restarted: if it is"
+                                    + " the primary, clients cannot write for search_primary_node_timeout",
+                            "set " + ON_SHUTDOWN + " = off in Pgpool-II's configuration file")
                     .alone();
         }
         return (searchesBriefly()
-                        ? ok("pgpool's commands call pgwatchdog notify")
+                        ? ok("Pgpool-II's commands call pgwatchdog notify")
                         : warn(
-                                "a pgpool that alone loses the connection to the primary serves no client for"
-                                        + " search_primary_node_timeout, even if the connection is back",
-                                "search_primary_node_timeout = "
+                                "if only this Pgpool-II loses its connection to the primary, it serves no"
+                                        + " clients for search_primary_node_timeout, even if the connection is restored",
+                                "set search_primary_node_timeout = "
                                         + SEARCH_SECONDS
-                                        + " in pgpool's own file, and 300 in the daemon's; then reload pgpool"))
+                                        + " in Pgpool-II's configuration file, and 300 in the daemon's; then reload Pgpool-II"))
                 .alone();
     }
 

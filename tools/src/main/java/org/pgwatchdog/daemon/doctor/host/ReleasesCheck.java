@@ -52,11 +52,11 @@ record ReleasesCheck(NodeSubject subject, DaemonView daemon) {
         }
         return Optional.of(
                 warn(
-                        "there is no line for "
+                        "the configuration does not set "
                                 + String.join(", ", missing.keySet())
-                                + ": native watchdogs of 4.2 have other defaults than pgwatchdog, so what"
-                                + " applies depends on who leads",
-                        "write them on all nodes; the defaults of 4.2 are "
+                                + ": the built-in watchdog of 4.2 has different defaults from pgwatchdog, so the"
+                                + " effective values depend on which node is the leader",
+                        "set them on all nodes; the defaults of 4.2 are "
                                 + missing.entrySet().stream()
                                         .map(line -> line.getKey() + " = " + line.getValue())
                                         .collect(Collectors.joining(", "))));
@@ -72,10 +72,10 @@ record ReleasesCheck(NodeSubject subject, DaemonView daemon) {
     static CheckFinding old(int nodes, boolean hasKey) {
         return hasKey && nodes > 2
                 ? warn(
-                        "natives of 3.3 and 3.4 that start among two or more others mix up the hashes of wd_authkey,"
-                                + " and may end with exit code 3",
-                        "start them again; or keep strangers from wd_port, and have wd_authkey = '' on all nodes")
-                : ok("no known problem in a cluster like this");
+                        "built-in watchdogs of 3.3 and 3.4 that start while two or more other nodes"
+                                + " are running mix up the hashes of wd_authkey, and may exit with code 3",
+                        "start them again; or block untrusted hosts from wd_port, and set wd_authkey = '' on all nodes")
+                : ok("no known problem with this cluster configuration");
     }
 
     /// @param known the status of the running daemon
@@ -91,6 +91,6 @@ record ReleasesCheck(NodeSubject subject, DaemonView daemon) {
                             warn("node " + node.id() + ": " + problem.cause(), problem.remedy()))
                     .ifPresent(found::add);
         }
-        return okIfNone(found, "no known problem with those that answer");
+        return okIfNone(found, "no known problem with the releases of the nodes that answer");
     }
 }

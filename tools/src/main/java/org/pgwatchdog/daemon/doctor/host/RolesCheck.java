@@ -58,7 +58,7 @@ record RolesCheck(WatchdogSettings settings) {
                         warn(
                                 "the checks log in as "
                                         + role
-                                        + ", whose password comes from an earlier key",
+                                        + ", whose password is derived from an earlier key",
                                 UPDATE))
                 .forEach(findings::add);
         Task.start("doctor-roles", this::checkRoles).await(PATIENCE).orElse(List.of()).stream()
@@ -67,7 +67,7 @@ record RolesCheck(WatchdogSettings settings) {
                         warn(
                                 "the role "
                                         + role
-                                        + " has a password that comes from an earlier key",
+                                        + " has a password that is derived from an earlier key",
                                 "when no host uses it any more, on the primary: DROP ROLE " + role))
                 .forEach(findings::add);
         return okIfNone(findings, "clients of Pgpool-II cannot log in as " + user);

@@ -32,9 +32,9 @@ record SandboxCheck(NodeSubject subject) {
                             findings.add(
                                     fail(
                                             key
-                                                    + " uses sudo, which cannot work: this process and all it starts"
-                                                    + " may gain no rights (NoNewPrivileges)",
-                                            "take NoNewPrivileges= out of the service's unit, and the Protect...,"
+                                                    + " uses sudo, which cannot work: this process and its children cannot gain"
+                                                    + " privileges (NoNewPrivileges)",
+                                            "remove NoNewPrivileges= from the service's unit, and the Protect...,"
                                                     + " Restrict... and Private... options that imply it"));
                         }
                     });
@@ -46,7 +46,8 @@ record SandboxCheck(NodeSubject subject) {
                     data(backend, findings);
                 });
         return okIfNone(
-                findings, "the service hides no files from commands and takes no rights from them");
+                findings,
+                "the service's sandbox does not hide files from commands or restrict their privileges");
     }
 
     private static void socket(BridgeSettings.Backend backend, List<CheckFinding> findings) {
@@ -56,13 +57,12 @@ record SandboxCheck(NodeSubject subject) {
                     fail(
                             "backend "
                                     + backend.id()
-                                    + ": this process sees another "
+                                    + ": this process has a private "
                                     + directory
-                                    + " than the host's, and so no socket of PostgreSQL in it",
-                            "take PrivateTmp= (or what else hides "
+                                    + ", so it cannot see PostgreSQL's socket there",
+                            "remove PrivateTmp= (or any other option that hides "
                                     + directory
-                                    + ") out of the service's unit, or use another"
-                                    + " unix_socket_directories"));
+                                    + ") from the service's unit, or change unix_socket_directories"));
         }
     }
 
@@ -79,9 +79,8 @@ record SandboxCheck(NodeSubject subject) {
                                     + backend.id()
                                     + ": commands cannot write to "
                                     + directory
-                                    + ", which is read-only for this process alone: pg_ctl promote"
-                                    + " would fail",
-                            "take ProtectSystem= out of the service's unit, or add ReadWritePaths="
+                                    + ", which is read-only only for this process: pg_ctl promote would fail",
+                            "remove ProtectSystem= from the service's unit, or add ReadWritePaths="
                                     + directory));
         }
     }

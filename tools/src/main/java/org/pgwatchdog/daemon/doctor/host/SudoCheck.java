@@ -50,7 +50,7 @@ final class SudoCheck {
                                                         + " run this without a password: "
                                                         + behind
                                                         + said,
-                                                "allow it by a line in /etc/sudoers.d, with NOPASSWD")));
+                                                "add a NOPASSWD rule for it in /etc/sudoers.d")));
             }
         });
         return findings;

@@ -39,20 +39,18 @@ record WitnessCheck(WatchdogSettings settings) {
 
     private CheckFinding judge(WitnessSettings place, WitnessRecord record, Duration took) {
         String works =
-                place
-                        + " writes only if the condition holds, and answers in "
-                        + took.toMillis()
-                        + " ms";
+                place + " supports conditional writes, and answers in " + took.toMillis() + " ms";
         Duration beacon = settings.cluster().lease().orElseThrow().shortest().beaconInterval();
         if (took.compareTo(beacon) > 0) {
             return warn(
                     works + "; a lease needs an answer every " + beacon.toMillis() + " ms",
-                    "use a store that is nearer, or a longer leader_deadtime");
+                    "use a store with lower latency, or increase leader_deadtime");
         }
         if (record.enrolled().size() < 2) {
             return warn(
                     works
-                            + ", but does not count before both nodes have written to it; so far: "
+                            + ", but does not count as a vote until both nodes have written to it; nodes"
+                            + " that have written so far: "
                             + record.enrolled(),
                     "start pgwatchdog on both hosts, with the same witness_store");
         }
@@ -64,7 +62,7 @@ record WitnessCheck(WatchdogSettings settings) {
             case WitnessSettings.Directory _ ->
                     "mount it on both hosts, and let the service's user write to it";
             case WitnessSettings.Bucket _ ->
-                    "create the bucket in the region of the nodes; pgwatchdog iam-policy prints the rights";
+                    "create the bucket in the region of the nodes; pgwatchdog iam-policy prints the required permissions";
         };
     }
 }

@@ -45,7 +45,7 @@ class BackendStatusCheckTest {
         CheckFinding found = finding("up", "primary", "waiting", standby(100, Optional.empty()));
 
         assertThat(found.result()).isEqualTo(Result.WARN);
-        assertThat(found.text()).contains("backend 1 receives nothing", "old rows");
+        assertThat(found.text()).contains("backend 1 receives no WAL", "stale data");
         assertThat(found.remedy()).contains("pcp_detach_node -n 1", "pcp_recovery_node -n 1");
     }
 
@@ -54,7 +54,7 @@ class BackendStatusCheckTest {
         CheckFinding found = finding("up", "primary", "down", standby(100, Optional.empty()));
 
         assertThat(found.remedy())
-                .contains("stop PostgreSQL there, then pcp_recovery_node -n 1")
+                .contains("stop PostgreSQL there, then run pcp_recovery_node -n 1")
                 .doesNotContain("pcp_attach_node");
     }
 
@@ -80,7 +80,9 @@ class BackendStatusCheckTest {
 
         assertThat(found.result()).isEqualTo(Result.FAIL);
         assertThat(found.text()).contains("backend 0 is a primary");
-        assertThat(found.remedy()).contains("promote no other").doesNotContain("pg_ctl");
+        assertThat(found.remedy())
+                .contains("do not promote another server")
+                .doesNotContain("pg_ctl");
     }
 
     @Test

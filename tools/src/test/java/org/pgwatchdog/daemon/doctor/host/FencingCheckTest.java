@@ -58,7 +58,7 @@ class FencingCheckTest {
         CheckFinding found = look("127.0.0.1");
 
         assertThat(found.result()).isEqualTo(Result.WARN);
-        assertThat(found.text()).contains("does not ask pgwatchdog before a start");
+        assertThat(found.text()).contains("does not consult pgwatchdog before a start");
     }
 
     @Test
@@ -76,7 +76,7 @@ class FencingCheckTest {
         CheckFinding found = look("127.0.0.1");
 
         assertThat(found.result()).isEqualTo(Result.FAIL);
-        assertThat(found.text()).contains(dropIn + " does not keep", "as two arguments");
+        assertThat(found.text()).contains(dropIn + " does not prevent", "as two arguments");
         assertThat(found.remedy()).startsWith("pgwatchdog setup");
     }
 

@@ -14,7 +14,7 @@ class PauseCheckTest {
     void aPauseIsAWarningThatNamesTheCommand() {
         CheckFinding found = finding("{\"paused\":true}");
         assertThat(found.result()).isEqualTo(Result.WARN);
-        assertThat(found.remedy()).startsWith("pgwatchdog resume");
+        assertThat(found.remedy()).startsWith("run pgwatchdog resume");
     }
 
     @Test

@@ -120,7 +120,8 @@ class PoolChecksTest {
                         checks(HOOKS.replace("failback_command", "#failback_command"), "", 9999)
                                 .hooks());
         assertThat(missing.result()).isEqualTo(Result.WARN);
-        assertThat(missing.text()).endsWith("no pgwatchdog notify in its failback_command");
+        assertThat(missing.text())
+                .endsWith("pgwatchdog notify is missing from its failback_command");
     }
 
     @Test
@@ -143,7 +144,7 @@ class PoolChecksTest {
                         only(checks(none, own, 9999).hooks()),
                         only(checks(none + own, "", 9999).hooks()))) {
             assertThat(missing.text())
-                    .endsWith("no pgwatchdog notify in its follow_primary_command");
+                    .endsWith("pgwatchdog notify is missing from its follow_primary_command");
         }
     }
 

@@ -54,7 +54,7 @@ final class WrittenNamesTest {
                 .singleElement()
                 .satisfies(one -> {
                     assertThat(one.text())
-                            .startsWith("wd_hostname = '192.0.2.1' is no own address of this host");
+                            .startsWith("wd_hostname = '192.0.2.1' is not an address of this host");
                     assertThat(one.remedy()).startsWith("correct wd_hostname");
                 });
     }
