@@ -4,15 +4,18 @@ import java.time.Duration;
 import org.pgwatchdog.replication.rules.Report.Receiver;
 import org.pgwatchdog.replication.rules.Report.State;
 
-/// Keeps a standby away from the primary from which a failover has cut it off. Back there, it would confirm commits that
-/// the successor lacks.
+/// Keeps a standby from reconnecting to the old primary after a failover has stopped its WAL receiver.
+///
+/// For example, a failover stops the WAL receivers of B and C, compares them, and promotes B. The node of C still
+/// regards A as the primary. If it pointed C at A again, C could confirm a commit that B lacks, and that commit would
+/// be lost although A had acknowledged it.
 final class CutOff {
     /// Longer than a failover waits.
     private static final Duration LENGTH = Duration.ofSeconds(30);
 
     private Duration until = Duration.ZERO;
 
-    /// Where the standby received from when it last answered.
+    /// The upstream of the standby when it last responded.
     private int source = Receiver.STRANGER;
 
     /// The primary's timeline when it last answered; zero if it has not.
@@ -21,10 +24,11 @@ final class CutOff {
     /// The timeline of the primary that the standby is kept from; zero until that is known.
     private long forbidden;
 
-    /// Whether it has another reason to receive from nobody: it ran as a primary, was repaired, or has an order.
+    /// Whether the standby has another reason to have no upstream: it ran as a primary, was repaired, or an operator
+    /// has told it to follow.
     private boolean rejoins;
 
-    /// Takes note of one look.
+    /// Records one observation.
     ///
     /// @param primary the cluster's primary
     /// @param report its report; may be unknown
@@ -69,12 +73,13 @@ final class CutOff {
         rejoins = true;
     }
 
-    /// Whether the cluster's primary has answered since it became that.
+    /// Whether the cluster's primary has responded since it became the primary.
     boolean knowsPrimary() {
         return primaryTimeline > 0;
     }
 
-    /// Whether the standby has to stay away. A primary with a later timeline is the outcome of that failover.
+    /// Whether the standby must not connect to this primary yet. A primary with a later timeline is the result of the
+    /// failover, so the standby may follow it.
     boolean holds(Duration now, Report primary) {
         return now.compareTo(until) < 0 && primary.timeline() <= forbidden;
     }

@@ -6,9 +6,12 @@ import org.pgwatchdog.database.WalPosition;
 
 /// A position in the WAL together with the timeline history that leads to it.
 ///
-/// The number of a timeline says nothing about which server has the newer data: a standby that was promoted by mistake has a
-/// higher number than the primary, and two promotions can choose the same number. Only the history shows what two servers
-/// have in common.
+/// The timeline number does not show which server has the newer data. Only the history shows what two servers have in
+/// common.
+///
+/// For example, A is the primary on timeline 1, and C is promoted by mistake at LSN 100. C has the higher timeline, but
+/// lacks all later commits of A. If a failover then promotes B at LSN 200, B may choose timeline 2 as well. Only the
+/// switch points, 100 and 200, show that B and C have different data.
 ///
 /// @param ancestors the earlier timelines with their switch points, the oldest first. The oldest ones may be missing, and a
 ///     node of an earlier release reports none; the missing part is assumed to be common to both servers

@@ -117,8 +117,13 @@ public final class LogicalSlots {
                                 + ", so logical replication has stopped; see docs/logical-replication.md");
     }
 
-    /// The value of `synchronized_standby_slots` for a primary: the slots of all standbys that a failover could promote. Logical
-    /// consumers then receive a change only after those standbys, so they are never ahead of a new primary.
+    /// The value of `synchronized_standby_slots` for a primary: the slots of all standbys that a failover could
+    /// promote. Logical consumers then receive a change only after those standbys, so they are never ahead of a new
+    /// primary.
+    ///
+    /// For example, A is the primary, and B and C may be promoted. If only the slot of B were listed, a consumer could
+    /// receive a change that C lacks. After a promotion of C, the consumer would have a row that the cluster does not
+    /// have.
     public static String standbySlots(Report primary, ClusterView view, FailoverLimits limits) {
         List<String> existing =
                 primary.server().slots().stream()

@@ -21,8 +21,12 @@ public final class MaintenanceMode {
         return reports.stream().anyMatch(one -> one.has(Details.Flag.MAINTENANCE));
     }
 
-    /// The step that takes the place of a failover. The last primary is attached when it runs again. Another server is not: it
-    /// may be an empty one that the operator has just created.
+    /// Returns the step that replaces a failover. The last primary is attached when it runs again. No other server is
+    /// attached as the primary.
+    ///
+    /// For example, the operator stops the primary A and runs `initdb` on the host of B. B is now the only running
+    /// primary, but it is empty. If it were attached, clients would write to a database that has none of the data of A
+    /// and C.
     ///
     /// @param last the last primary; negative if it is unknown
     static Step insteadOfFailover(ClusterView view, Collection<Report> reports, int last) {
@@ -52,7 +56,7 @@ public final class MaintenanceMode {
         return reports.stream().filter(one -> one.is(State.PRIMARY)).map(Report::backend).toList();
     }
 
-    /// Whether [Upkeep] may take this step without an operator's order.
+    /// Whether [Upkeep] may take this step without a command from an operator.
     static boolean permits(Upkeep.Step step) {
         return step == Upkeep.Step.ATTACH || step == Upkeep.Step.DETACH;
     }

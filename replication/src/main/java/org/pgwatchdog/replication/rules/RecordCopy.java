@@ -76,9 +76,12 @@ public record RecordCopy(Ballot promised, Ballot accepted, ClusterRecord record)
         return accepted.equals(Ballot.ZERO);
     }
 
-    /// The latest of these answers; empty if they are too few to be sure that no later record has taken effect.
+    /// Returns the latest of these answers; empty if they are too few to be sure that no later record has taken effect.
     ///
-    /// A blank copy may belong to a host that was reinstalled, so it counts only if all members have answered.
+    /// A blank copy may belong to a host that was reinstalled, so it counts only if all members have answered. For
+    /// example, the hosts of A and B stored the record that adds C as a synchronous standby, and the host of C missed
+    /// it. The host of B is then reinstalled. B and C are a majority, but neither has that record. A failover that
+    /// relied on their answers could overlook a commit that only C has confirmed.
     public static Optional<RecordCopy> latest(Collection<RecordCopy> answers, int members) {
         boolean enough =
                 answers.size() == members

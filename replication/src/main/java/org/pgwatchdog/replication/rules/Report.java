@@ -50,7 +50,7 @@ public record Report(
         PROMOTING,
         /// It runs as a standby, and does not answer yet.
         STARTING,
-        /// Somebody has shut it down.
+        /// It was shut down cleanly.
         STOPPED,
         /// It has ended without a shutdown, and would start as a primary.
         CRASHED_PRIMARY,
@@ -71,7 +71,7 @@ public record Report(
     /// What a running server tells.
     ///
     /// @param version such as 15
-    /// @param replayed how far a standby has replayed its log
+    /// @param replayed how far a standby has replayed its WAL
     /// @param synchronousNames `synchronous_standby_names`
     /// @param slots its physical replication slots
     public record Server(
@@ -114,15 +114,15 @@ public record Report(
     /// What a standby's receiver is doing.
     public enum Activity {
         STREAMING,
-        /// It connects or ends; or the standby is still reading log files that an earlier one wrote.
+        /// It connects or ends; or the standby is still reading WAL files that an earlier one wrote.
         BUSY,
         ABSENT
     }
 
     /// A physical replication slot.
     ///
-    /// @param keptBytes how much log the server keeps for it
-    /// @param lost whether PostgreSQL has given it up (`max_slot_wal_keep_size`)
+    /// @param keptBytes how much WAL the server retains for it
+    /// @param lost whether PostgreSQL has invalidated it (`max_slot_wal_keep_size`)
     public record Slot(String name, boolean active, long keptBytes, boolean lost) {}
 
     /// A database of which only the state is known.
@@ -169,7 +169,7 @@ public record Report(
         return Lineage.of(this).contains(Lineage.of(other));
     }
 
-    /// The same of a standby that is to receive from nobody.
+    /// This report, for a standby whose `primary_conninfo` is empty.
     public Report withoutSource(Activity activity) {
         return with(new Receiver(Receiver.NOBODY, activity, "", false));
     }
@@ -207,7 +207,7 @@ public record Report(
         return state == State.STANDBY && receiver().source() == source && receiver().streams();
     }
 
-    /// How many bytes of that primary's log it has not replayed.
+    /// How many bytes of that primary's WAL it has not replayed.
     public long lagBehind(Report primary) {
         return Math.max(0, primary.position().offset() - server.replayed());
     }

@@ -9,11 +9,11 @@ import org.pgwatchdog.replication.rules.Report.State;
 /// The replication slots that pgwatchdog keeps: on the primary one for each other backend, on a standby none.
 ///
 /// @param backends the numbers of all backends
-/// @param limit `replication_slot_limit`: the bytes of log that a slot may keep for a standby that is away
+/// @param limit `replication_slot_limit`: how many bytes of WAL a slot may retain for a disconnected standby
 public record Slots(Set<Integer> backends, long limit) {
     private static final Pattern OURS = Pattern.compile("pgwatchdog_[0-9]+");
 
-    /// A slot of somebody else that keeps this much is named to the operator.
+    /// A slot that pgwatchdog did not create is reported if it retains more than this many bytes.
     private static final long NOTICED_BYTES = 1L << 30;
 
     public Slots {
@@ -31,7 +31,7 @@ public record Slots(Set<Integer> backends, long limit) {
 
     /// The slots to drop on this server. A standby that comes back gets a new one.
     ///
-    /// @param freeBytes on the disk of its log
+    /// @param freeBytes the free space on the disk of `pg_wal`
     public List<String> surplus(Report own, long freeBytes) {
         Set<String> wanted =
                 backends.stream()
@@ -48,14 +48,16 @@ public record Slots(Set<Integer> backends, long limit) {
                 .toList();
     }
 
-    /// Whether this server must keep its slots although it runs as a standby, because it may become the primary again and its
-    /// standbys would then need their WAL.
+    /// Whether this server must keep its slots although it runs as a standby, because it may become the primary again.
+    ///
+    /// For example, the primary A restarts read-only after a crash, while B and C are behind. If A dropped their slots,
+    /// it could remove WAL that they still need when it resumes as the primary.
     public static boolean areStillNeeded(Report own, ClusterView view) {
         return own.has(Details.Flag.ISOLATED)
                 && (view.primary() < 0 || view.primary() == own.backend());
     }
 
-    /// Names a slot that is not ours, that nobody uses, and that fills the disk.
+    /// Reports an inactive slot that pgwatchdog did not create and that fills the disk.
     public static Trouble unused(Report own) {
         return own.server().slots().stream()
                 .filter(slot ->

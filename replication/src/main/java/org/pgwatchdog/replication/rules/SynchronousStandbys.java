@@ -71,7 +71,10 @@ public record SynchronousStandbys(int count, Set<String> names) {
         return count > 0 && !names.contains("*") && found.size() == names.size() ? found : Set.of();
     }
 
-    /// Whether a commit may be on none but unknown standbys.
+    /// Whether an acknowledged commit may exist only on standbys whose positions are unknown.
+    ///
+    /// For example, the primary A is lost, the position of B is known, and that of C is not. With `ANY 1 (b, c)`, C
+    /// alone may have confirmed the last commit. With `ANY 2 (b, c)`, B has every acknowledged commit.
     ///
     /// @param backends the names of all backends; a standby with another name is unknown
     /// @param unknown the names of the backends whose positions are unknown

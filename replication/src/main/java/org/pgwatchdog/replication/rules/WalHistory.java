@@ -3,7 +3,7 @@ package org.pgwatchdog.replication.rules;
 import java.util.List;
 import org.pgwatchdog.database.WalPosition;
 
-/// The write-ahead log of a primary: where its earlier timelines ended, and what it still has of them.
+/// The WAL history of a primary: where its earlier timelines ended, and which WAL it still retains.
 ///
 /// @param ends each earlier timeline, with the place where the next one began
 /// @param oldest the first byte of its oldest file
@@ -14,7 +14,10 @@ public record WalHistory(List<WalPosition> ends, long oldest) {
         ends = List.copyOf(ends);
     }
 
-    /// Whether a server has WAL that this primary never had.
+    /// Whether a server has WAL that this primary never had, so that it cannot follow without a rewind.
+    ///
+    /// For example, B was promoted at LSN 100 of timeline 1. The former primary A has written timeline 1 up to LSN 120,
+    /// so it has diverged. C has replayed it up to LSN 90, so it can follow B and must not be rewound.
     ///
     /// @param primary the report of the primary that has this history
     public boolean hasLeft(Report standby, Report primary) {
