@@ -43,7 +43,8 @@ import picocli.CommandLine.Spec;
             "  pgwatchdog setup --edit-pgpool",
             "  pgwatchdog setup --edit-pgpool --nodes pool1,pool2,pool3 --vip 192.0.2.10",
             "  pgwatchdog setup --edit-pgpool --edit-postgresql --nodes pg1,pg2,pg3 \\",
-            "      --primary pg1 --vip 192.0.2.10 --authkey"
+            "      --primary pg1 --vip 192.0.2.10 --authkey",
+            "  pgwatchdog setup --join --nodes pg1,pg2,pg3 --vip 192.0.2.10 --authkey"
         })
 final class SetupCommand implements Callable<Integer> {
     @Option(
@@ -85,16 +86,24 @@ final class SetupCommand implements Callable<Integer> {
     private @Nullable String primary;
 
     @Option(
+            names = "--join",
+            description =
+                    "For a new host of a running cluster, instead of --primary: find the primary on the"
+                            + " other hosts. This host's data directory is REPLACED by a base backup of"
+                            + " that primary. Implies --edit-pgpool and --edit-postgresql.")
+    private boolean joins;
+
+    @Option(
             names = "--asynchronous",
             description =
-                    "With --primary: use asynchronous replication. Commits do not wait for a"
+                    "With --primary or --join: use asynchronous replication. Commits do not wait for a"
                             + " standby, so a failover can lose the most recent transactions.")
     private boolean asynchronous;
 
     @Option(
             names = "--load-balance",
             description =
-                    "With --primary: also send read queries to the standbys, where they can miss"
+                    "With --primary or --join: also send read queries to the standbys, where they can miss"
                             + " rows that were just committed.")
     private boolean balancesLoad;
 
@@ -104,7 +113,8 @@ final class SetupCommand implements Callable<Integer> {
             split = ",",
             description =
                     "All nodes of the cluster, for a Pgpool-II that has no watchdog configuration."
-                            + " Use the same list on each host.")
+                            + " Use the same list on each host. In a cluster that was created with --primary, a"
+                            + " changed list adds or replaces one host (docs/hosts.md).")
     private List<String> nodes = new ArrayList<>();
 
     @Option(
@@ -202,17 +212,22 @@ final class SetupCommand implements Callable<Integer> {
         if (!KeyPrompt.ASK.equals(key)) {
             return Optional.ofNullable(key);
         }
-        String hint = Terminal.isThere() ? " (on the first host, press Enter to generate one)" : "";
+        boolean mayGenerate = Terminal.isThere() && !joins;
+        String hint = mayGenerate ? " (on the first host, press Enter to generate one)" : "";
         Optional<String> answer = KeyPrompt.read("Key of the cluster" + hint, line.getErr());
-        generatesKey = Terminal.isThere() && answer.filter(String::isEmpty).isPresent();
+        generatesKey = mayGenerate && answer.filter(String::isEmpty).isPresent();
         return generatesKey ? Optional.empty() : Optional.of(answer.orElse(""));
     }
 
     private SetupRequest request() throws IOException {
-        if (primary == null && (asynchronous || balancesLoad)) {
+        if (joins && primary != null) {
+            throw new CommandLine.ParameterException(
+                    Objects.requireNonNull(spec).commandLine(), "give either --primary or --join");
+        }
+        if (primary == null && !joins && (asynchronous || balancesLoad)) {
             throw new CommandLine.ParameterException(
                     Objects.requireNonNull(spec).commandLine(),
-                    "--asynchronous and --load-balance are for a new cluster, and need --primary");
+                    "--asynchronous and --load-balance are for a new cluster, and need --primary or --join");
         }
         Optional<String> given = key();
         return new SetupRequest(
@@ -223,14 +238,15 @@ final class SetupCommand implements Callable<Integer> {
                 given,
                 generatesKey,
                 nodeId == null ? OptionalInt.empty() : OptionalInt.of(nodeId),
-                editsPool || updatesRoles,
+                editsPool || updatesRoles || joins,
                 new ReplicationRequest(
-                        managesReplication || editsPostgres || primary != null,
-                        editsPostgres || updatesRoles,
+                        managesReplication || editsPostgres || primary != null || joins,
+                        editsPostgres || updatesRoles || joins,
                         updatesRoles,
                         Optional.ofNullable(primary).map(String::strip),
                         asynchronous,
                         balancesLoad),
+                joins,
                 Optional.ofNullable(witnessStore));
     }
 }

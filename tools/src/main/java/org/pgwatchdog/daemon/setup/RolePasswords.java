@@ -73,7 +73,8 @@ final class RolePasswords {
     /// @param everybody see [Prerequisites#lacks]
     List<Prerequisites.Lack> lacks(Prerequisites needs, boolean everybody)
             throws IOException, SetupRefusal {
-        List<Prerequisites.Lack> lacks = new ArrayList<>(needs.lacks(everybody));
+        List<Prerequisites.Lack> lacks =
+                new ArrayList<>(needs.lacks(everybody || admitsClients(needs)));
         Optional<DerivedLogins> check = checkLogins();
         if (check.isPresent()) {
             List<Prerequisites.Lack> missing = needs.ofCheckRole(check.get().checkRole());
@@ -93,6 +94,15 @@ final class RolePasswords {
                             "with the password that belongs to the new key"));
         }
         return lacks;
+    }
+
+    /// Whether an earlier `setup` has admitted all users from the hosts of the cluster. A new host or address then needs the
+    /// same entry, because its Pgpool-II serves the clients when it holds the virtual IP.
+    private static boolean admitsClients(Prerequisites needs) throws IOException {
+        return FileChange.read(needs.accessRules())
+                .lines()
+                .anyMatch(
+                        line -> line.startsWith("host all all ") && line.contains("# pgwatchdog"));
     }
 
     /// Creates the missing roles and grants the missing privileges.

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,7 @@ public final class Setup {
     private final Optional<Account> reader;
     private Optional<ShutdownUnit> shutdownUnit = Optional.empty();
     private List<Path> obsolete = List.of();
+    private Optional<NodeListChange> listChange = Optional.empty();
     private boolean changesUnits;
     private boolean poolIsReady;
 
@@ -85,6 +87,95 @@ public final class Setup {
         OwnLines lines = new OwnLines(conf, own);
         List<String> nodes = lines.nodes(request.nodes());
         OwnNode node = OwnNode.find(request.nodeId(), conf, nodes, host);
+        if (request.joins()) {
+            return join(nodes, node);
+        }
+        introduce(nodes, node);
+        new VipLines(conf, host, notes).addTo(own, request.vip(), nodes.get(node.id()));
+        key(own);
+        lines.release(request);
+        conf.converted().ifPresent(this::convert);
+        lines.commands();
+        new WitnessLines(conf, request, notes).addTo(own);
+        ReplicationLines replication = new ReplicationLines(conf, host, request, roles);
+        replication.addTo(own, nodes);
+        Map<String, String> forPool = new LinkedHashMap<>(replication.forPool());
+        if (NodeListChange.appliesTo(conf, request)) {
+            forPool.putAll(NodeListChange.backendLines(conf, request));
+        }
+        roles.passwordFile(secret()).ifPresent(files::add);
+        PrimaryFencing fencing = new PrimaryFencing(conf, host, request, notes);
+        fencing.addTo(own, nodes.size());
+        Optional<PcpLogin> login = pcpLogin(own, lines);
+        switch (replication.mode()) {
+            case "managed" -> {
+                lines.healthCheck();
+                lines.search();
+            }
+            case "relay" -> lines.search();
+            default -> {}
+        }
+        ownFiles(own, node, login);
+        SettingsResult.Loaded result =
+                new ConfigValidation(conf, files, request).check(node.id(), forPool);
+        if (NodeListChange.appliesTo(conf, request)) {
+            listChange = Optional.of(NodeListChange.checked(conf, request, result.settings()));
+        }
+        if (request.isForThisHost()) {
+            if (replication.isNew() && isPrimary(nodes.get(node.id()))) {
+                survey(nodes, node).requireNoCluster();
+            }
+            key.refuseToSplit(result.settings());
+            refuseWhatTheServiceRefuses(result.settings());
+        }
+        fence(fencing, result.settings());
+        report.add("");
+        poolFiles(result.settings(), login, forPool);
+        clientFiles(replication.clients(), nodes.get(node.id()), result.settings());
+        if (replication.isNew() && host.startsServices()) {
+            shutdownUnit = ShutdownUnit.ifDisabled(request);
+        }
+        return finish(
+                result,
+                "the configuration of node " + node.id() + " of " + nodes.size() + " is usable");
+    }
+
+    /// Finds the primary, and then plans as if `--primary` had named its host.
+    private SetupPlan join(List<String> nodes, OwnNode node) throws SetupRefusal, IOException {
+        if (request.generatesKey() || roles.logins().isEmpty() || !request.isForThisHost()) {
+            throw new SetupRefusal(
+                    "--join logs in to the running cluster, so it needs the cluster's key (--authkey) and cannot be"
+                            + " used with --root");
+        }
+        ClusterSurvey survey = survey(nodes, node);
+        Setup standby =
+                new Setup(request.withPrimary(survey.primary()), host, conf.poolFile(), reader);
+        standby.report.add("the cluster's primary is on " + survey.primary());
+        standby.notes.addAll(survey.notes());
+        return standby.plan();
+    }
+
+    /// All hosts of a cluster that `setup` has created use the same port for PostgreSQL.
+    private ClusterSurvey survey(List<String> nodes, OwnNode node)
+            throws SetupRefusal, IOException {
+        List<PostgresScan.Server> running = PostgresScan.running(request.root());
+        if (running.size() != 1) {
+            throw new SetupRefusal(
+                    "exactly one PostgreSQL server must be running on this host, but there are "
+                            + running.size());
+        }
+        List<String> others = new ArrayList<>(nodes);
+        others.remove(node.id());
+        return roles.logins()
+                .map(logins -> ClusterSurvey.of(others, running.getFirst().port(), logins))
+                .orElse(new ClusterSurvey(List.of()));
+    }
+
+    private boolean isPrimary(String name) {
+        return request.replication().primary().filter(name::equalsIgnoreCase).isPresent();
+    }
+
+    private void introduce(List<String> nodes, OwnNode node) {
         report.add("pgpool: " + conf.poolFile() + pool.map(Setup::shown).orElse(", not running"));
         report.add(
                 "this node: "
@@ -96,17 +187,11 @@ public final class Setup {
                         + " ("
                         + node.reason()
                         + ")");
-        new VipLines(conf, host, notes).addTo(own, request.vip(), nodes.get(node.id()));
-        key(own);
-        lines.release(request);
-        conf.converted().ifPresent(this::convert);
-        lines.commands();
-        new WitnessLines(conf, request, notes).addTo(own);
-        ReplicationLines replication = new ReplicationLines(conf, host, request, roles);
-        replication.addTo(own, nodes);
-        roles.passwordFile(secret()).ifPresent(files::add);
-        PrimaryFencing fencing = new PrimaryFencing(conf, host, request, notes);
-        fencing.addTo(own, nodes.size());
+    }
+
+    /// The login for the local Pgpool-II's PCP; empty if the operator has configured another one.
+    private Optional<PcpLogin> pcpLogin(OwnFile own, OwnLines lines)
+            throws SetupRefusal, IOException {
         boolean isLoginOurs =
                 conf.text("bridge_pcp_user").orElse(PcpLogin.USER).equals(PcpLogin.USER);
         Optional<PcpLogin> login =
@@ -119,31 +204,7 @@ public final class Setup {
             own.add("bridge_pcp_passfile", request.inHost(login.get().passfile()), "");
             lines.pcpHost();
         }
-        switch (replication.mode()) {
-            case "managed" -> {
-                lines.healthCheck();
-                lines.search();
-            }
-            case "relay" -> lines.search();
-            default -> {}
-        }
-        ownFiles(own, node, login);
-        SettingsResult.Loaded result =
-                new ConfigValidation(conf, files, request).check(node.id(), replication.forPool());
-        if (request.root().equals(Path.of("/"))) {
-            key.refuseToSplit(result.settings());
-            refuseWhatTheServiceRefuses(result.settings());
-        }
-        fence(fencing, result.settings());
-        report.add("");
-        poolFiles(result.settings(), login, replication.forPool());
-        clientFiles(replication.clients(), nodes.get(node.id()), result.settings());
-        if (replication.isNew() && host.startsServices()) {
-            shutdownUnit = ShutdownUnit.ifDisabled(request);
-        }
-        return finish(
-                result,
-                "the configuration of node " + node.id() + " of " + nodes.size() + " is usable");
+        return login;
     }
 
     private SetupPlan finish(SettingsResult.Loaded result, String verdict)
@@ -176,7 +237,7 @@ public final class Setup {
         obsolete.forEach(
                 file -> actions.add(() -> Files.deleteIfExists(file) ? "removed: " + file : ""));
         actions.add(key::announcement);
-        return new SetupPlan(report, due, actions, next(postgres, result.settings()));
+        return new SetupPlan(report, due, actions, next(postgres, result.settings(), due));
     }
 
     /// If the configuration is not root's alone, root writes no file that it names, except pgpool's files at their usual place.
@@ -341,7 +402,7 @@ public final class Setup {
     }
 
     /// The next command. pgpool comes first, because its own watchdog must release the port.
-    private String next(PostgresChanges postgres, WatchdogSettings settings) {
+    private String next(PostgresChanges postgres, WatchdogSettings settings, List<FileChange> due) {
         if (postgres.isLacking()) {
             return "the same with --edit-pgpool --edit-postgresql   # or make the changes above by hand";
         }
@@ -369,6 +430,17 @@ public final class Setup {
                     + (postgres.needsSecondRun()
                             ? " && pgwatchdog setup --update-roles && systemctl reload " + service
                             : "");
+        }
+        if (listChange.isPresent() && postgres.restarts().isEmpty()) {
+            Optional<String> command = listChange.get().next(service);
+            if (command.isPresent()) {
+                return command.get();
+            }
+            if (listChange.get().isInEffect()
+                    && !due.isEmpty()
+                    && due.stream().allMatch(change -> change.file().endsWith("pg_hba.conf"))) {
+                return "nothing on this host, because PostgreSQL has reloaded pg_hba.conf";
+            }
         }
         return "systemctl enable pgwatchdog && systemctl restart "
                 + String.join(

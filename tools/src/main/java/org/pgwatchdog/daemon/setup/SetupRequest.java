@@ -16,6 +16,7 @@ import java.util.OptionalInt;
 /// @param nodeId this node's number; if empty, it is determined
 /// @param editsPool whether to change pgpool's own files too
 /// @param replication what concerns `manage_replication`
+/// @param joins whether this host joins a running cluster, whose primary has yet to be found
 /// @param witnessStore the witness store of two nodes; empty if the configuration names it, or there is none
 public record SetupRequest(
         Path root,
@@ -27,7 +28,35 @@ public record SetupRequest(
         OptionalInt nodeId,
         boolean editsPool,
         ReplicationRequest replication,
+        boolean joins,
         Optional<String> witnessStore) {
+
+    /// The request of a joining host after the primary has been found.
+    SetupRequest withPrimary(String host) {
+        return new SetupRequest(
+                root,
+                poolConf,
+                nodes,
+                vip,
+                key,
+                generatesKey,
+                nodeId,
+                editsPool,
+                new ReplicationRequest(
+                        replication.wanted(),
+                        replication.editsPostgres(),
+                        replication.updatesRoles(),
+                        Optional.of(host),
+                        replication.asynchronous(),
+                        replication.balancesLoad()),
+                false,
+                witnessStore);
+    }
+
+    /// Whether the files are those of the running system, so that its servers can be asked.
+    boolean isForThisHost() {
+        return root.equals(Path.of("/"));
+    }
 
     /// The path on the host of a file below [#root].
     String inHost(Path file) {

@@ -91,6 +91,41 @@ class SetupDefaultsTest {
     }
 
     @Test
+    void changedListOfNodesChangesTheBackendsToo() throws IOException {
+        setup(0, THREE, PRIMARY);
+        String created = Files.readString(pool) + Files.readString(own);
+
+        assertThat(setup(2, THREE + ",192.0.2.11")).contains("--edit-pgpool and --edit-postgresql");
+        assertThat(setup(2, THREE + ",192.0.2.11,192.0.2.12", "--edit-postgresql"))
+                .contains("more than one change");
+        assertThat(Files.readString(pool) + Files.readString(own)).isEqualTo(created);
+
+        setup(0, THREE + ",192.0.2.11", "--edit-postgresql");
+        setup(0, TWO + ",192.0.2.12,192.0.2.11", "--edit-postgresql");
+
+        assertThat(pool)
+                .content()
+                .doesNotContain("192.0.2.9")
+                .contains(
+                        "backend_hostname2 = '192.0.2.12'",
+                        "backend_hostname3 = '192.0.2.11'",
+                        "backend_port3 = 5432",
+                        "backend_data_directory3 = '/var/lib/pgsql/data'",
+                        "backend_application_name3 = 'backend3'");
+        assertThat(own)
+                .content()
+                .doesNotContain("192.0.2.9")
+                .contains("\nhostname2 = '192.0.2.12'", "heartbeat_hostname3 = '192.0.2.11'");
+    }
+
+    @Test
+    void joiningNeedsTheRunningCluster() {
+        assertThat(setup(2, THREE, "--join", PRIMARY)).contains("either --primary or --join");
+        assertThat(setup(2, THREE, "--join")).contains("cannot be used with --root");
+        assertThat(own).doesNotExist();
+    }
+
+    @Test
     void twoNodesWithoutAThirdVoteStayAsynchronous() {
         setup(0, TWO, PRIMARY);
 
