@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,7 +38,8 @@ final class InstalledCluster implements AutoCloseable {
     private final TestHosts network;
     private final Path packages = BuiltPackages.directory();
     private final Path shared;
-    private final List<SystemdHost> machines = new ArrayList<>();
+    private final List<SystemdHost> machines = new CopyOnWriteArrayList<>();
+    private final List<SystemdHost> lost = new CopyOnWriteArrayList<>();
 
     /// The host on which `pgwatchdog status` is run.
     private int observer = 1;
@@ -48,10 +49,15 @@ final class InstalledCluster implements AutoCloseable {
 
     /// Boots the hosts. They have the packages `postgresql` and `pgpool2`, and no database cluster of their own yet.
     InstalledCluster(int count) throws IOException {
+        this(count, 0);
+    }
+
+    /// The same, in a network that has `spare` more addresses for [#install].
+    InstalledCluster(int count, int spare) throws IOException {
 
         shared = Files.createTempDirectory(Path.of("target"), "shared-");
         Turn.takeDatabases();
-        network = TestHosts.create(Layout.SWITCH, count, 0);
+        network = TestHosts.create(Layout.SWITCH, count + spare, 0);
         try {
             IntStream.range(0, count).forEach(id -> machines.add(boot(id)));
         } catch (AssertionError | RuntimeException e) {
@@ -71,6 +77,31 @@ final class InstalledCluster implements AutoCloseable {
                 "mkdir -p %1$s; mount --bind /checkout/itest/%2$s %1$s; chown postgres: %1$s";
         machine.run("sh", "-ec", mount.formatted(SHARED, shared)).orThrow();
         return machine;
+    }
+
+    /// Cuts the power of a host, whose addresses then answer nothing.
+    void lose(int id) {
+        SystemdHost machine = machine(id);
+        int address = network.hosts().indexOf(machine.host());
+        lost.add(machine);
+        network.pullCable(address);
+        machine.close();
+        // The virtual IP would otherwise remain on its interface.
+        network.renew(address);
+        network.pullCable(address);
+    }
+
+    /// Boots a new machine with an empty database cluster as host `id`, which is either the next host or one that was lost.
+    ///
+    /// @param address the number of its address in the network
+    void install(int id, int address) {
+        network.renew(address);
+        if (id < machines.size()) {
+            machines.set(id, boot(address));
+        } else {
+            machines.add(boot(address));
+        }
+        createDatabase(id);
     }
 
     /// Creates and starts an empty database cluster, as Debian's package does.
@@ -208,6 +239,7 @@ final class InstalledCluster implements AutoCloseable {
     /// The latest log lines of pgwatchdog on all hosts.
     String logs() {
         return machines.stream()
+                .filter(one -> !lost.contains(one))
                 .map(one ->
                         one.run("journalctl", "-o", "cat", "-n", "40", "-u", "pgwatchdog").output())
                 .collect(Collectors.joining("\n---\n", "\n", ""));
@@ -215,7 +247,7 @@ final class InstalledCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        machines.forEach(SystemdHost::close);
+        machines.stream().filter(one -> !lost.contains(one)).forEach(SystemdHost::close);
         network.close();
         Command.mustRun("rm", "-rf", shared.toString());
         Turn.giveDatabasesBack();

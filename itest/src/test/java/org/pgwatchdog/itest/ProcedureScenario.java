@@ -26,7 +26,7 @@ abstract class ProcedureScenario {
 
     @BeforeAll
     final void createCluster() throws IOException {
-        cluster = new InstalledCluster(3);
+        cluster = new InstalledCluster(3, spareAddresses());
         cluster.createAsInTheReadme();
         client = new WritingClient(cluster);
     }
@@ -44,6 +44,11 @@ abstract class ProcedureScenario {
         if (cluster != null) {
             cluster.close();
         }
+    }
+
+    /// How many addresses the network has for hosts that a test installs later.
+    int spareAddresses() {
+        return 0;
     }
 
     final void typeOnAll(String page, String words) {
