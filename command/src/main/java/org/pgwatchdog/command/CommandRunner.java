@@ -96,7 +96,7 @@ public final class CommandRunner {
                             "failed with exit status " + code + meaning(code, command),
                             outcome);
             case CommandOutcome.TimedOut(var limit, _, var survivors) ->
-                    failure(command, "did not end within " + killed(limit, survivors), outcome);
+                    failure(command, "did not finish within " + killed(limit, survivors), outcome);
             case CommandOutcome.Interrupted(var after, _, var survivors) ->
                     failure(command, "was cancelled after " + killed(after, survivors), outcome);
             case CommandOutcome.NotStarted(var reason) -> command.name() + ": " + reason;
@@ -111,7 +111,10 @@ public final class CommandRunner {
 
     private static String killed(Duration after, List<Long> survivors) {
         String spared =
-                survivors.isEmpty() ? "" : ", but these processes of it could not be: " + survivors;
+                survivors.isEmpty()
+                        ? ""
+                        : ", except for these of its processes, which could not be killed: "
+                                + survivors;
         return after.toMillis() + " ms and was killed" + spared;
     }
 
@@ -125,7 +128,7 @@ public final class CommandRunner {
                     ? new CommandOutcome.Interrupted(
                             Duration.ofNanos(System.nanoTime() - start), "", List.of())
                     : new CommandOutcome.NotStarted(
-                            "the file system of " + program + " does not answer");
+                            "the file system of " + program + " is not responding");
         }
         if (checked.get().isPresent()) {
             return new CommandOutcome.NotStarted(checked.get().get());
@@ -145,7 +148,7 @@ public final class CommandRunner {
             return new Run(process, tree, pipe).toEnd(limit, start);
         } catch (IOException e) {
             return new CommandOutcome.NotStarted(
-                    "cannot make a pipe for " + program + ": " + e.getMessage());
+                    "cannot create a pipe for " + program + ": " + e.getMessage());
         }
     }
 

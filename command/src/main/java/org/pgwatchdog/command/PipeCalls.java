@@ -61,8 +61,8 @@ final class PipeCalls {
 
     private static String name(int errno) {
         return switch (errno) {
-            case EMFILE -> "too many open files of this process (EMFILE)";
-            case ENFILE -> "too many open files of the system (ENFILE)";
+            case EMFILE -> "too many open files in this process (EMFILE)";
+            case ENFILE -> "too many open files in the system (ENFILE)";
             default -> "error " + errno;
         };
     }

@@ -244,7 +244,7 @@ class CommandRunnerTest {
         assertThat(result.get()).isInstanceOf(CommandOutcome.Interrupted.class);
         assertThat(CommandRunner.describe(command, result.get()))
                 .contains("was cancelled after ")
-                .doesNotContain("did not end");
+                .doesNotContain("did not finish");
         assertThat(interrupted.get()).isTrue();
         assertAllDead(1);
     }

@@ -74,7 +74,7 @@ class LegacyDaemonTest {
         await().atMost(LIMIT).until(() -> nodes.roleOf(0).equals("standby"));
         ControlAnswer pause = nodes.ask(old, new ControlRequest.Pause(true));
         assertThat(pause.done()).isFalse();
-        assertThat(pause.text()).contains("knows no pause");
+        assertThat(pause.text()).contains("pause is not supported");
 
         ControlAnswer answer = nodes.ask(old, new ControlRequest.Switchover(OptionalInt.empty()));
         assertThat(answer.done()).as(answer.text()).isTrue();

@@ -156,7 +156,7 @@ class AwsExampleIT extends OwnClusterScenario {
         Optional<Integer> host = cluster.vpc().leadsTo(AwsIds.CLIENT_TABLE);
         return host.equals(Optional.of(node.id()))
                 ? Optional.empty()
-                : Optional.of(AwsIds.CLIENT_TABLE + " leads to " + host);
+                : Optional.of(AwsIds.CLIENT_TABLE + " points to " + host);
     }
 
     /// The aws command of one test. The examples have the region in the files of `aws configure`.

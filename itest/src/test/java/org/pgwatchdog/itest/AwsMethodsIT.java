@@ -102,7 +102,10 @@ class AwsMethodsIT extends AwsScenario {
         long before = lastEventAfterQuiet();
 
         vpc.unplugMetadata();
-        Await.during("nothing told", CHECK_INTERVAL.multipliedBy(2), () -> toldSince(before));
+        Await.during(
+                "nothing was released in AWS",
+                CHECK_INTERVAL.multipliedBy(2),
+                () -> toldSince(before));
         leader.stopGracefully();
 
         ClusterNode successor = cluster.awaitOneCluster(others, cluster.timings().takeover());
@@ -174,7 +177,7 @@ class AwsMethodsIT extends AwsScenario {
         Optional<Integer> host = vpc.leadsTo(table);
         return host.equals(Optional.of(leader.id()))
                 ? Optional.empty()
-                : Optional.of(table + " leads to " + host);
+                : Optional.of(table + " points to " + host);
     }
 
     private Optional<String> astray(ClusterNode node) {

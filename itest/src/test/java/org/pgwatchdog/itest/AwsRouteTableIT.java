@@ -106,7 +106,7 @@ class AwsRouteTableIT extends AwsScenario {
         assertThat(vpc.leadsTo(AwsIds.SPARE_TABLE)).contains(before);
         Await.untilTrue("raised", NOTICE, () -> successor.log().contains("escalation done"));
         assertThat(successor.log())
-                .contains("2 of 3 route tables lead to")
+                .contains("2 of 3 route tables point to")
                 .containsPattern("aws_route_table: \\[5].*" + AwsIds.SPARE_TABLE);
         vpc.heal();
         leader.start();
@@ -141,7 +141,7 @@ class AwsRouteTableIT extends AwsScenario {
         Optional<Integer> host = vpc.leadsTo(table);
         return host.equals(Optional.of(node.id()))
                 ? Optional.empty()
-                : Optional.of(table + " leads to " + host);
+                : Optional.of(table + " points to " + host);
     }
 
     private static FaultMatch moving(String table) {

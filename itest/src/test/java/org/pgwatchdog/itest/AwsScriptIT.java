@@ -98,7 +98,7 @@ class AwsScriptIT extends AwsScenario {
         Optional<Integer> host = vpc.leadsTo(AwsIds.CLIENT_TABLE);
         return host.equals(Optional.of(node.id()))
                 ? Optional.empty()
-                : Optional.of(AwsIds.CLIENT_TABLE + " leads to " + host);
+                : Optional.of(AwsIds.CLIENT_TABLE + " points to " + host);
     }
 
     private static String script(String action) {

@@ -37,7 +37,8 @@ class HandOverIT extends OwnClusterScenario {
     private static final String REPEATED = "TcpExtTCPSynRetrans";
 
     private static final Pattern MOVE =
-            Pattern.compile("hand(s|ing) |stays here|escalation (started|done)|answered within");
+            Pattern.compile(
+                    "hand(s|ing) |keeps the virtual IP|escalation (started|done)|answered within");
 
     private RunningCluster cluster;
 

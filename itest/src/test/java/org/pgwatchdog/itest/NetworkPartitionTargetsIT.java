@@ -58,7 +58,8 @@ class NetworkPartitionTargetsIT implements ClusterScenario {
         cluster.awaitClients();
         Measurements.record(cluster, "np_targets out of reach, step-down");
         assertThat(leader.log())
-                .contains("none of the np_targets answers: ping:", "this node will not lead");
+                .contains(
+                        "none of the np_targets answers: ping:", "this node cannot be the leader");
         assertThat(status(leader).getAsJsonObject("outside").get("reached").getAsBoolean())
                 .isFalse();
 
@@ -66,7 +67,7 @@ class NetworkPartitionTargetsIT implements ClusterScenario {
         Await.untilTrue(
                 "the targets are back",
                 NOTICED,
-                () -> leader.log().contains("answers again; this node may lead again"));
+                () -> leader.log().contains("answers again; this node can be the leader again"));
         assertThat(cluster.awaitOneCluster(cluster.timings().recovery())).isEqualTo(successor);
         assertThat(leader.isRunning()).isTrue();
         assertThat(cluster.watch().longestOverlap()).isZero();

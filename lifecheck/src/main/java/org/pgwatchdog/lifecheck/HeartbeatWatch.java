@@ -91,7 +91,8 @@ final class HeartbeatWatch implements Watch {
                                 Durations.times(proofLimit, 2),
                                 () -> new GreetingProbe(proofLimit).ask(node),
                                 outcome -> proved(node, began, outcome));
-                LOG.debug("stale heartbeats, asking the node itself node={} asked={}", peer, sent);
+                LOG.debug(
+                        "stale heartbeats, probing the node directly node={} asked={}", peer, sent);
             }
         }
     }
@@ -104,8 +105,9 @@ final class HeartbeatWatch implements Watch {
             }
             case ProbeOutcome.Failed(String reason, _) ->
                     LOG.info(
-                            "heartbeats with old send times, and the node does not answer: a clock"
-                                    + " set back, or a replay node={} why=\"{}\"",
+                            "heartbeats have old send times, and the node does not"
+                                    + " answer: its clock was set back, or the heartbeats are"
+                                    + " replayed node={} why=\"{}\"",
                             node.id(),
                             reason);
         }

@@ -228,7 +228,7 @@ public final class Lifecheck implements AutoCloseable {
     public void close() {
         loop.stop();
         if (Waits.outlasts(thread, LifecheckLimits.CLOSE_MAX)) {
-            LOG.warn("the life check's thread does not end");
+            LOG.warn("the life check thread did not stop");
         }
         if (sender != null) {
             sender.close();

@@ -51,7 +51,7 @@ final class LifecheckLoop {
     void deliver(Runnable task) {
         try {
             if (!stopped && !queue.offer(task, 1, TimeUnit.SECONDS)) {
-                LOG.error("the life check's thread hangs: an outcome was lost");
+                LOG.error("the life check thread is not responding: a probe result was lost");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

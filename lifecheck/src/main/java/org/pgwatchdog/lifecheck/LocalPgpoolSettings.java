@@ -32,7 +32,7 @@ public record LocalPgpoolSettings(
         LifecheckLimits.requirePeriod("the period of the local check", period);
         if (enabled && pidFile.isEmpty() && port == 0) {
             throw new IllegalArgumentException(
-                    "the local pgpool needs pid_file_name or port to be watched");
+                    "monitoring the local Pgpool-II requires pid_file_name or port");
         }
     }
 

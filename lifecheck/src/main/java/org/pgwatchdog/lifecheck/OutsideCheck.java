@@ -74,7 +74,7 @@ public final class OutsideCheck implements AutoCloseable {
             boolean undecided = questions.stream().anyMatch(question -> question.undecided);
             String all = questions.stream().map(Question::text).collect(Collectors.joining(", "));
             if (undecided) {
-                LOG.warn("np_targets cannot be asked: {}", all);
+                LOG.warn("could not probe np_targets: {}", all);
             } else {
                 judge(false, "none of the np_targets answers: " + all);
             }
@@ -94,7 +94,7 @@ public final class OutsideCheck implements AutoCloseable {
         private final OutsideTarget target;
         private final TargetProbe probe;
         private final AtomicBoolean out = new AtomicBoolean();
-        private volatile String why = "not asked yet";
+        private volatile String why = "not probed yet";
 
         /// Whether this host could not even send the request.
         private volatile boolean undecided;
@@ -107,7 +107,7 @@ public final class OutsideCheck implements AutoCloseable {
         @Override
         public OutsideTarget call() throws NoAnswer {
             if (!out.compareAndSet(false, true)) {
-                throw new NoAnswer("the last question still hangs");
+                throw new NoAnswer("the previous probe has not finished");
             }
             why = "no answer in time";
             undecided = false;

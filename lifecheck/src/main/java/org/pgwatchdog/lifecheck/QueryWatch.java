@@ -111,7 +111,7 @@ final class QueryWatch implements Watch {
             if (sent) {
                 asked.add(node.id());
             } else {
-                LOG.debug("the last query is still under way node={}", node.id());
+                LOG.debug("the previous query has not finished node={}", node.id());
             }
         }
         rounds.begin(asked);
@@ -156,9 +156,9 @@ final class QueryWatch implements Watch {
         if (!databasesAway) {
             databasesAway = true;
             LOG.warn(
-                    "every pgpool fails the life check query at once: probably the databases are"
-                            + " away; until one answers, only a pgpool whose host refuses connections"
-                            + " counts as dead");
+                    "the life check query fails on every Pgpool-II at once, probably"
+                            + " because the backends are down; until one answers, only a Pgpool-II"
+                            + " whose host refuses connections is considered dead");
         }
         for (NodeAddress node : nodes) {
             if (unclear.contains(node.id())) {

@@ -35,7 +35,7 @@ public record TrustedServerSettings(
         for (String server : servers) {
             if (!HOST.matcher(server).matches()) {
                 throw new IllegalArgumentException(
-                        "trusted_servers: '" + server + "' is no host name or address");
+                        "trusted_servers: '" + server + "' is not a host name or address");
             }
         }
         LifecheckLimits.requirePeriod("the timeout of trusted_server_command", timeout);

@@ -62,7 +62,10 @@ final class TrustedServerWatch implements Watch {
                             () -> probe.ask(server),
                             outcome -> ended(fresh, server, outcome));
             if (!sent) {
-                ended(fresh, server, new ProbeOutcome.Failed("the last check still hangs"));
+                ended(
+                        fresh,
+                        server,
+                        new ProbeOutcome.Failed("the previous check has not finished"));
             }
         }
     }

@@ -295,10 +295,12 @@ class LifecheckTest {
         try (ServerSocket port = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             started(external(pid, port.getLocalPort()));
             await().untilAsserted(() ->
-                    assertThat(reports).containsExactly("local true pgpool is running"));
+                    assertThat(reports).containsExactly("local true Pgpool-II is running"));
             pgpool.destroyForcibly().waitFor();
             await().atMost(Duration.ofSeconds(2)).until(() -> reports.size() == 2);
-            assertThat(reports).contains("local false pgpool process " + pgpool.pid() + " is gone");
+            assertThat(reports)
+                    .contains(
+                            "local false Pgpool-II process " + pgpool.pid() + " no longer exists");
         } finally {
             pgpool.destroyForcibly();
         }
@@ -314,7 +316,7 @@ class LifecheckTest {
             await().until(() -> reports.size() == 1);
         }
         await().atMost(Duration.ofSeconds(3)).until(() -> reports.size() == 2);
-        assertThat(reports).contains("local false nobody listens on pgpool's port");
+        assertThat(reports).contains("local false the port of Pgpool-II refuses connections");
     }
 
     @Test

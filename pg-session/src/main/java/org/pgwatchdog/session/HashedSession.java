@@ -127,10 +127,10 @@ final class HashedSession implements PgSession {
         if (method != AUTH_MD5 || request.remaining() < 4) {
             throw new ServerError(
                     "08004",
-                    "the server asks for another authentication than md5 (code "
+                    "the server requests an authentication method other than md5 (code "
                             + method
-                            + "), which a password given as an md5 hash cannot answer: give it"
-                            + " as TEXT or AES");
+                            + "), which does not work with a password that is stored as an md5"
+                            + " hash: store it as TEXT or AES");
         }
         byte[] salt = new byte[4];
         request.get(salt);
@@ -204,7 +204,7 @@ final class HashedSession implements PgSession {
                 row.add(new String(value, StandardCharsets.UTF_8));
             }
         } catch (java.nio.BufferUnderflowException e) {
-            throw new IOException("a row is shorter than it says", e);
+            throw new IOException("a data row is shorter than its declared length", e);
         }
         return row;
     }

@@ -106,7 +106,7 @@ public final class HostNames {
                 last == null
                         ? limit
                         : before != null && last.stale ? Duration.ZERO : least(limit, PATIENCE);
-        Optional<String> failure = Optional.of("no answer of the name servers");
+        Optional<String> failure = Optional.of("no answer from the name servers");
         try {
             return answer.get(patience.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException _) {
@@ -118,13 +118,13 @@ public final class HostNames {
         }
         if (last == null) {
             throw new UnknownHostException(
-                    "the host name " + host + " is not resolved: " + failure.orElse("unknown"));
+                    "could not resolve the host name " + host + ": " + failure.orElse("unknown"));
         }
         if (!last.stale) {
             known.put(host, new Known(last.addresses, true));
             LOG.warn(
-                    "the host name {} is not resolved, its last address is used: address={}"
-                            + " why=\"{}\"",
+                    "could not resolve the host name {}, using its last known address:"
+                            + " address={} why=\"{}\"",
                     host,
                     last.addresses.getFirst().getHostAddress(),
                     failure.orElse("unknown"));
@@ -138,7 +138,7 @@ public final class HostNames {
             if (known.size() < NAMES_MAX || known.containsKey(host)) {
                 Known before = known.put(host, new Known(found, false));
                 if (before != null && before.stale) {
-                    LOG.info("the host name {} is resolved again", host);
+                    LOG.info("the host name {} can be resolved again", host);
                 }
             }
             underWay.remove(host);

@@ -97,7 +97,7 @@ final class JdbcSession implements PgSession {
         try {
             physical.abort(Runnable::run);
         } catch (SQLException e) {
-            LOG.debug("cannot cut a session off why=\"{}\"", e.getMessage());
+            LOG.debug("could not abort a session why=\"{}\"", e.getMessage());
         }
     }
 
@@ -110,7 +110,7 @@ final class JdbcSession implements PgSession {
         try {
             physical.close();
         } catch (SQLException e) {
-            LOG.debug("cannot say good-bye why=\"{}\"", e.getMessage());
+            LOG.debug("could not close a session cleanly why=\"{}\"", e.getMessage());
         }
         release.accept(connection);
     }

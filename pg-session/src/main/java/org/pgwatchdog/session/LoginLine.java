@@ -177,7 +177,7 @@ public final class LoginLine implements AutoCloseable {
                                 cutoff.struck() && !isRefusal(e) ? late() : e, kindOf(e, sockets));
             } catch (OutOfMemoryError e) {
                 throw new LoginFailure(
-                        new SQLException("this process has not enough memory: " + e.getMessage()),
+                        new SQLException("this process is out of memory: " + e.getMessage()),
                         FailureKind.UNSEEN);
             }
         }
@@ -186,7 +186,7 @@ public final class LoginLine implements AutoCloseable {
     /// The time limit took effect much too late, because this process did not run.
     private static SQLException heldUp(Duration over) {
         return new SQLException(
-                "this process was held up for " + over.toMillis() + " ms during the login");
+                "this process was stalled for " + over.toMillis() + " ms during the login");
     }
 
     private static FailureKind kindOf(SQLException failure, LoginSockets sockets) {
@@ -223,7 +223,7 @@ public final class LoginLine implements AutoCloseable {
     }
 
     private SQLException late() {
-        String text = "no login within " + limits.whole().toMillis() + " ms";
+        String text = "the login timed out after " + limits.whole().toMillis() + " ms";
         return new SQLException(text, "08001", new SocketTimeoutException(text));
     }
 
@@ -254,7 +254,7 @@ public final class LoginLine implements AutoCloseable {
         String url = url(address);
         Connection connection = new Driver().connect(url, properties);
         if (connection == null) {
-            throw new SQLException("the driver does not know its own kind of URL: " + url);
+            throw new SQLException("the JDBC driver does not accept the URL: " + url);
         }
         return connection;
     }

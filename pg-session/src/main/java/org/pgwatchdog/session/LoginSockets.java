@@ -20,7 +20,7 @@ final class LoginSockets {
     /// @throws SocketTimeoutException after [#cut], so that the driver does not try another way
     synchronized void add(Socket socket) throws SocketTimeoutException {
         if (over) {
-            throw new SocketTimeoutException("the time for the login is over");
+            throw new SocketTimeoutException("the time limit for the login has expired");
         }
         sockets.add(socket);
     }

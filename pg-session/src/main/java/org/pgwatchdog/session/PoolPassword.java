@@ -82,7 +82,8 @@ public record PoolPassword(
         if (keyFile.isEmpty()) {
             throw new IOException(
                     where
-                            + " is AES-encrypted, which needs a key file (.pgpoolkey): none is known");
+                            + " is AES-encrypted, which needs a key file (.pgpoolkey), but"
+                            + " none was found");
         }
         String line;
         try {

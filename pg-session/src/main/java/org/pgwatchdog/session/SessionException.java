@@ -98,7 +98,8 @@ public final class SessionException extends Exception {
     /// For callers that queue for logins themselves: their turn did not come in time.
     public static SessionException busy(Duration limit) {
         return late(
-                "another login was under way for " + limit.toMillis() + " ms", FailureKind.UNSEEN);
+                "another login was in progress for " + limit.toMillis() + " ms",
+                FailureKind.UNSEEN);
     }
 
     /// The time limit was reached. A server that accepts the connection and then is silent is [FailureKind#DOWN].

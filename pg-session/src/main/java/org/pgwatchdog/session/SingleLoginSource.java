@@ -84,7 +84,7 @@ final class SingleLoginSource implements DataSource {
     private synchronized Connection keepIfWanted(Connection connection) throws SQLException {
         if (asker == null) {
             connection.close();
-            throw new SQLException("the login came too late");
+            throw new SQLException("the login completed after its time limit");
         }
         loggedIn = true;
         return connection;

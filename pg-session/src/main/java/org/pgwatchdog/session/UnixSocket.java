@@ -144,7 +144,7 @@ final class UnixSocket extends Socket {
                     && millis > 0
                     && chooser.isOpen()
                     && !Thread.currentThread().isInterrupted()) {
-                throw new SocketTimeoutException("nothing came within " + millis + " ms");
+                throw new SocketTimeoutException("no data was received within " + millis + " ms");
             }
         } catch (ClosedSelectorException | java.nio.channels.CancelledKeyException e) {
             throw new SocketException("the socket is closed", e);

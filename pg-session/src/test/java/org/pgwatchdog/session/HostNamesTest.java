@@ -71,7 +71,7 @@ class HostNamesTest {
                 };
         assertThatThrownBy(() -> names.addresses("db", SHORT))
                 .isInstanceOf(UnknownHostException.class)
-                .hasMessageContaining("no answer of the name servers");
+                .hasMessageContaining("no answer from the name servers");
     }
 
     @Test

@@ -127,7 +127,7 @@ public final class AddressVirtualIp implements VirtualIp {
                 return new VipOutcome.Failed(
                         "interface "
                                 + link.name()
-                                + " is switched off; ip link set "
+                                + " is down; run ip link set "
                                 + link.name()
                                 + " up");
             }
@@ -144,10 +144,18 @@ public final class AddressVirtualIp implements VirtualIp {
                             new VipOutcome.Held(LocalVip.text(where, now) + ", " + announced))
                     .orElseGet(() ->
                             new VipOutcome.Failed(
-                                    ip() + " vanished from " + link.name() + " at once"));
+                                    ip()
+                                            + " disappeared from "
+                                            + link.name()
+                                            + " immediately after it was assigned"));
         } catch (IOException e) {
             return new VipOutcome.Failed(
-                    "raising " + ip() + " on " + settings.device() + ": " + e.getMessage());
+                    "could not assign "
+                            + ip()
+                            + " to "
+                            + settings.device()
+                            + ": "
+                            + e.getMessage());
         }
     }
 
@@ -181,15 +189,16 @@ public final class AddressVirtualIp implements VirtualIp {
         try {
             List<String> removed = local.removeEverywhere();
             if (local.table().has(settings.address())) {
-                return new VipOutcome.Failed(ip() + " is still here: somebody puts it back");
+                return new VipOutcome.Failed(
+                        ip() + " is still on this host: another process keeps adding it");
             }
             if (ending == KernelLease.Ending.TAKEN_OVER) {
                 local.resetConnections();
             }
             return new VipOutcome.Released(
-                    removed.isEmpty() ? ip() + " is not here" : String.join("; ", removed));
+                    removed.isEmpty() ? ip() + " is not on this host" : String.join("; ", removed));
         } catch (IOException e) {
-            return new VipOutcome.Failed("dropping " + ip() + ": " + e.getMessage());
+            return new VipOutcome.Failed("could not release " + ip() + ": " + e.getMessage());
         }
     }
 
@@ -203,14 +212,15 @@ public final class AddressVirtualIp implements VirtualIp {
             }
             List<String> removed = local.removeFrom(link.get());
             if (here(local.table(), link.get()).isPresent()) {
-                return new VipOutcome.Failed(ip() + " is still here: somebody puts it back");
+                return new VipOutcome.Failed(
+                        ip() + " is still on this host: another process keeps adding it");
             }
             return new VipOutcome.Released(
                     removed.isEmpty()
                             ? ip() + " is not on " + settings.device()
                             : String.join("; ", removed));
         } catch (IOException e) {
-            return new VipOutcome.Failed("dropping " + ip() + ": " + e.getMessage());
+            return new VipOutcome.Failed("could not release " + ip() + ": " + e.getMessage());
         }
     }
 

@@ -27,11 +27,10 @@ public record AddressVirtualIpSettings(InetAddress address, int prefixLength, St
                     ConfigProblem.error(
                             "vip_prefix_length",
                             prefixLength
-                                    + " does not suit "
+                                    + " is not valid for "
                                     + AddressText.of(address)
-                                    + "; 0 to "
-                                    + bits
-                                    + " are possible"));
+                                    + "; the range is 0 to "
+                                    + bits));
         }
         int nameBytes = device.getBytes(StandardCharsets.UTF_8).length;
         if (device.isBlank() || nameBytes > OTHER_NAME_BYTES_MAX || device.contains("/")) {
@@ -40,7 +39,7 @@ public record AddressVirtualIpSettings(InetAddress address, int prefixLength, St
                             "vip_interface",
                             "'"
                                     + device
-                                    + "' is no interface name; vip_method 'address' needs one,"
+                                    + "' is not an interface name; vip_method 'address' needs one,"
                                     + " for example 'eth0'"));
         }
         return problems;

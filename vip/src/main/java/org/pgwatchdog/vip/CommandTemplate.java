@@ -108,7 +108,7 @@ public record CommandTemplate(String key, String text, String pathKey, String pa
                                     + words.size()
                                     + " words, at most "
                                     + VipLimits.COMMAND_WORDS_MAX
-                                    + " are possible; put it into a script"));
+                                    + " are allowed; put the command into a script"));
         }
         String word = words.getFirst();
         if (!word.startsWith("/") && !path.startsWith("/")) {
@@ -132,7 +132,7 @@ public record CommandTemplate(String key, String text, String pathKey, String pa
             problems.add(
                     ConfigProblem.warning(
                             key,
-                            "anybody may change "
+                            "all users can modify "
                                     + program
                                     + origin
                                     + "; remove the write permission of others (chmod o-w)"));

@@ -141,7 +141,9 @@ public final class CommandVirtualIp implements VirtualIp {
             if (!up.succeeded() && wasHere) {
                 // The address is left from an earlier run and makes the script fail (`ip addr add`:
                 // exists).
-                LOG.info("if_up_cmd failed with the address here already: dropping it first");
+                LOG.info(
+                        "if_up_cmd failed, and the address was already on this host:"
+                                + " releasing it first");
                 run(settings.ifDown(), budget);
                 up = run(settings.ifUp(), budget);
             }
@@ -150,7 +152,7 @@ public final class CommandVirtualIp implements VirtualIp {
                         || !(ownsAddress() && local.present())) {
                     return failure(settings.ifUp(), up);
                 }
-                remark = "; if_up_cmd failed all the same";
+                remark = "; however, if_up_cmd failed";
             }
         }
         arrived();
@@ -165,7 +167,9 @@ public final class CommandVirtualIp implements VirtualIp {
                 return failure(settings.arping(), announced);
             }
             if (!announced.succeeded()) {
-                remark += "; arping_cmd failed, pgwatchdog itself: " + announce();
+                remark +=
+                        "; arping_cmd failed, so pgwatchdog tried the announcement itself: "
+                                + announce();
             } else {
                 repeatAnnouncement();
             }
@@ -198,7 +202,9 @@ public final class CommandVirtualIp implements VirtualIp {
     private String announce() {
         try {
             return holder().map(announcer::announce)
-                    .orElse("nothing to announce, it is on no interface of this host");
+                    .orElse(
+                            "nothing to announce, the address is not on any interface of"
+                                    + " this host");
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }
@@ -240,18 +246,18 @@ public final class CommandVirtualIp implements VirtualIp {
         }
         if (ownsAddress()) {
             return new VipOutcome.Failed(
-                    "if_up_cmd succeeded, but " + ip + " is on no interface of this host");
+                    "if_up_cmd succeeded, but " + ip + " is not on any interface of this host");
         }
         if (!table.onLink(settings.address())) {
             last = Last.HELD_ELSEWHERE;
             return new VipOutcome.Held(
                     "if_up_cmd succeeded; "
                             + ip
-                            + " is in no network of this host, so this cannot be verified here");
+                            + " is not in any network of this host, so this cannot be verified locally");
         }
         if (ping.answered(settings.address(), budget, settings.commandTimeout())) {
             last = Last.HELD_ELSEWHERE;
-            return new VipOutcome.Held(ip + " answers pings, though not from this host");
+            return new VipOutcome.Held(ip + " answers pings, although it is not on this host");
         }
         return budget.spent()
                 ? new VipOutcome.TimedOut(
@@ -263,7 +269,7 @@ public final class CommandVirtualIp implements VirtualIp {
                 : new VipOutcome.Failed(
                         "if_up_cmd succeeded, but "
                                 + ip
-                                + " is on no interface of this host and answers no ping");
+                                + " is not on any interface of this host and does not answer pings");
     }
 
     private VipOutcome drop(TimeBudget budget) {
@@ -274,7 +280,8 @@ public final class CommandVirtualIp implements VirtualIp {
             if (ending == KernelLease.Ending.TAKEN_OVER) {
                 local.resetConnections();
             }
-            return new VipOutcome.Released(AddressText.of(settings.address()) + " is not here");
+            return new VipOutcome.Released(
+                    AddressText.of(settings.address()) + " is not on this host");
         }
         last = Last.UNCERTAIN;
         if (ending == KernelLease.Ending.IN_ORDER) {
@@ -283,11 +290,11 @@ public final class CommandVirtualIp implements VirtualIp {
         CommandOutcome down = run(settings.ifDown(), budget);
         try {
             List<String> removed = local.removeEverywhere();
-            removed.forEach(what -> LOG.warn("if_down_cmd left the address: {}", what));
+            removed.forEach(what -> LOG.warn("if_down_cmd did not remove the address: {}", what));
         } catch (IOException e) {
             return new VipOutcome.Failed(
                     (down.succeeded()
-                                    ? "if_down_cmd succeeded, but the address is still here"
+                                    ? "if_down_cmd succeeded, but the address is still on this host"
                                     : failure(settings.ifDown(), down).detail())
                             + "; removing it directly: "
                             + e.getMessage());

@@ -75,6 +75,7 @@ public record CommandVirtualIpSettings(
         return new ConfigProblem(
                 problem.key(),
                 false,
-                problem.text() + "; pgwatchdog announces the virtual IP itself if it may");
+                problem.text()
+                        + "; pgwatchdog announces the virtual IP itself if it has the privilege");
     }
 }

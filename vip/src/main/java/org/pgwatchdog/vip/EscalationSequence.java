@@ -22,7 +22,7 @@ public final class EscalationSequence {
     private static final Duration HEAD_START = Duration.ofSeconds(1);
 
     private static final VipOutcome LEASE_OVER =
-            new VipOutcome.Failed("not raised: this node's lease or leadership has ended");
+            new VipOutcome.Failed("not assigned: this node's lease or leadership has ended");
 
     private final EscalationCommand onUp;
     private final EscalationCommand onDown;
@@ -104,7 +104,7 @@ public final class EscalationSequence {
         try {
             return Waits.answer(succeeded, headStart)
                     .map(done -> done ? "" : " failed")
-                    .orElse(" still runs");
+                    .orElse(" is still running");
         } catch (ExecutionException broken) {
             throw new IllegalStateException(broken);
         }

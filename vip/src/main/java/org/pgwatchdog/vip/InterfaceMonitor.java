@@ -71,7 +71,7 @@ public final class InterfaceMonitor implements AutoCloseable {
             warnPolling(e);
         }
         read().ifPresent(table -> seen = table);
-        InterfaceReport first = rules.report(seen, false, "first look");
+        InterfaceReport first = rules.report(seen, false, "initial check");
         thread.start();
         return first;
     }
@@ -79,7 +79,7 @@ public final class InterfaceMonitor implements AutoCloseable {
     /// The current state of the network; any thread.
     public InterfaceReport look() {
         try {
-            return rules.report(HostInterfaces.read(), false, "looked at");
+            return rules.report(HostInterfaces.read(), false, "checked");
         } catch (IOException e) {
             return new InterfaceReport(
                     InterfaceCondition.USABLE, false, false, "cannot be read: " + e.getMessage());
@@ -105,7 +105,7 @@ public final class InterfaceMonitor implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            LOG.warn("the watch of the interfaces did not stop in time: error={}", e.getMessage());
+            LOG.warn("the interface monitor did not stop in time: error={}", e.getMessage());
         }
     }
 

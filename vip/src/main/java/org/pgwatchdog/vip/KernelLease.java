@@ -112,10 +112,11 @@ final class KernelLease {
         renew(rest);
         List<LocalAddress> present = local.table().holding(local.address());
         if (present.isEmpty()) {
-            throw new IOException(AddressText.of(local.address()) + " is not here");
+            throw new IOException(AddressText.of(local.address()) + " is not on this host");
         }
         if (present.stream().anyMatch(LocalAddress::permanent)) {
-            throw new IOException("the kernel does not limit " + AddressText.of(local.address()));
+            throw new IOException(
+                    "the kernel does not limit the lifetime of " + AddressText.of(local.address()));
         }
     }
 
@@ -184,8 +185,8 @@ final class KernelLease {
         if (!complained) {
             complained = true;
             LOG.warn(
-                    "the kernel cannot limit the virtual IP to the lease; a frozen host would keep it:"
-                            + " error={}",
+                    "the kernel cannot limit the lifetime of the virtual IP to the lease; a"
+                            + " frozen host would keep the address: error={}",
                     e.getMessage());
         }
     }

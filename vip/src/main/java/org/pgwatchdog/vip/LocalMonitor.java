@@ -64,8 +64,9 @@ record LocalMonitor(
             return heldElsewhere.getAsBoolean()
                     ? new Sighting.Here(
                             MONITOR,
-                            "raised by if_up_cmd, but on no interface of this host: cannot be verified locally")
-                    : away("nowhere", true, "it is on no interface of this host");
+                            "assigned by if_up_cmd, but not on any interface of this"
+                                    + " host: cannot be verified locally")
+                    : away("nowhere", true, "it is not on any interface of this host");
         }
         if (present.stream().anyMatch(one -> OwnAddresses.standBehind(one, table))) {
             kernel.yieldToOwnAddresses();
@@ -100,7 +101,7 @@ record LocalMonitor(
                 new Finding(
                         CHANGED,
                         "The VIP address was changed on this host: " + what,
-                        "find out who changes the addresses of this host"),
+                        "find out which program changes the addresses of this host"),
                 "");
     }
 

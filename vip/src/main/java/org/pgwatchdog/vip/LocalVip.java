@@ -95,8 +95,9 @@ final class LocalVip {
         } catch (IOException e) {
             if (complained.compareAndSet(false, true)) {
                 LOG.warn(
-                        "connections to the virtual IP cannot be reset when it leaves this host,"
-                                + " clients notice only when they send: error={}",
+                        "connections to the virtual IP cannot be reset when it leaves"
+                                + " this host, so clients notice the move only when they send data:"
+                                + " error={}",
                         e.getMessage());
             }
         }
@@ -109,7 +110,9 @@ final class LocalVip {
             int count = connections.resetToFormerHolder(address);
             if (count > 0) {
                 LOG.info(
-                        "this host's connections to the former holder were reset: count={}", count);
+                        "this host's connections to the former holder of the virtual IP"
+                                + " were reset: count={}",
+                        count);
             }
         } catch (IOException e) {
             LOG.info(
@@ -135,7 +138,8 @@ final class LocalVip {
             return new LeftOvers(all, List.of());
         } catch (IOException e) {
             return new LeftOvers(
-                    all, List.of(AddressText.of(address) + " is still here: " + e.getMessage()));
+                    all,
+                    List.of(AddressText.of(address) + " is still on this host: " + e.getMessage()));
         }
     }
 

@@ -22,7 +22,7 @@ public final class OneAtATime {
     }
 
     private static String busy(Duration limit) {
-        return "an earlier operation on the virtual IP did not end within "
+        return "an earlier operation on the virtual IP did not finish within "
                 + limit.toMillis()
                 + " ms";
     }

@@ -38,7 +38,8 @@ public enum Privilege {
     public String remedy() {
         return "this process lacks "
                 + capability
-                + "; run it as root, or with AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW in its"
-                + " systemd unit; a container gets it by --cap-add net_admin,net_raw or its like";
+                + "; run it as root, or with AmbientCapabilities=CAP_NET_ADMIN CAP_NET_RAW"
+                + " in its systemd unit; in a container, use --cap-add net_admin,net_raw or"
+                + " the equivalent";
     }
 }

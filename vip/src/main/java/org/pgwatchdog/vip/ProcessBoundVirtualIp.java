@@ -52,15 +52,15 @@ public final class ProcessBoundVirtualIp implements VirtualIp {
                     problem(
                             "needs "
                                     + TUN
-                                    + "; a container gets it by --device "
+                                    + "; in a container, use --device "
                                     + TUN
-                                    + " or its like"));
+                                    + " or the equivalent"));
         }
         int ignore = Math.max(arpIgnore("all"), arpIgnore(DeviceNames.main(settings.device())));
         if (ignore != 0 && ignore != 3) {
             problems.add(
                     problem(
-                            "does not go with net.ipv4.conf.%s.arp_ignore = %d: neighbours would get no answer"
+                            "does not work with net.ipv4.conf.%s.arp_ignore = %d: ARP requests for the address would not be answered"
                                     .formatted(settings.device(), ignore)));
         }
         return problems;
@@ -87,7 +87,8 @@ public final class ProcessBoundVirtualIp implements VirtualIp {
         try {
             outcome = open().address().acquire(limit, lease);
         } catch (IOException e) {
-            return new VipOutcome.Failed("an interface for " + settings.address() + ": " + e);
+            return new VipOutcome.Failed(
+                    "could not create an interface for " + settings.address() + ": " + e);
         }
         if (outcome.succeeded()) {
             announcer.announceThrough(settings.device());

@@ -94,8 +94,8 @@ public final class ReleaseGuard implements Guard {
         } catch (IOException | UncheckedIOException e) {
             lost = true;
             LOG.warn(
-                    "the guard of the virtual IP has ended: if this process is killed, the address stays"
-                            + " here until its lease ends",
+                    "the guard of the virtual IP has exited: if this process is killed,"
+                            + " the address stays on this host until its lease expires",
                     e);
         }
     }

@@ -69,7 +69,7 @@ public interface VirtualIp extends AutoCloseable {
     ///
     /// @throws IOException if the kernel cannot do that; the address is then held as before
     default void leave(VipLease.Remaining lease) throws IOException {
-        throw new IOException("this address goes with its process");
+        throw new IOException("this address is removed when the process exits");
     }
 
     /// The monitors of the address. Each may be used on its own thread, concurrently with the calls of this object.

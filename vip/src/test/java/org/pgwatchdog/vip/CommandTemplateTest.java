@@ -140,7 +140,7 @@ class CommandTemplateTest {
         assertThat(template(open.toString()).problems())
                 .singleElement()
                 .matches(problem -> !problem.fatal())
-                .matches(problem -> problem.text().contains("anybody may change " + open));
+                .matches(problem -> problem.text().contains("all users can modify " + open));
     }
 
     @Test

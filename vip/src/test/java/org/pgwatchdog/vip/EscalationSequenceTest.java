@@ -76,7 +76,7 @@ class EscalationSequenceTest {
 
         VipOutcome outcome = sequence.up(LIMIT, UNLIMITED);
 
-        assertThat(outcome.detail()).endsWith("wd_escalation_command still runs");
+        assertThat(outcome.detail()).endsWith("wd_escalation_command is still running");
         assertThat(vip.isHeld()).isTrue();
         // On a busy machine the shell begins late.
         await().atMost(Duration.ofSeconds(10))

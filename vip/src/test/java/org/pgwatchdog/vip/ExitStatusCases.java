@@ -19,7 +19,8 @@ final class ExitStatusCases {
     static void arpingProvesNothing() throws Exception {
         String mac = NamespaceCases.sh("cat /sys/class/net/eth0/address").strip();
         Path hanging = NamespaceCases.script("arping", "sleep 300");
-        String itself = "; arping_cmd failed, pgwatchdog itself: announced";
+        String itself =
+                "; arping_cmd failed, so pgwatchdog tried the announcement itself: announced";
         for (String arping : List.of("/bin/false -U", "/no/such/arping -U", hanging + " -U")) {
             NamespaceCases.sh(
                     "ip -n peer neigh replace 10.77.0.100 lladdr 02:00:00:00:00:99 dev eth1 nud stale");
@@ -59,7 +60,7 @@ final class ExitStatusCases {
                 .until(() ->
                         NamespaceCases.sh("ip -o addr show dev eth0")
                                 .matches("(?s).*10\\.77\\.0\\.100/24 .*valid_lft [123]?\\dsec.*"));
-        assertThat(acquire.isAlive()).as("arping_cmd still runs").isTrue();
+        assertThat(acquire.isAlive()).as("arping_cmd is still running").isTrue();
         acquire.join();
     }
 

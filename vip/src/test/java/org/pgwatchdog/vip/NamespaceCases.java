@@ -108,7 +108,7 @@ public final class NamespaceCases {
         AddressVirtualIp vip = address(VIP, 32);
         assertThat(vip.isHeld()).isFalse();
         assertThat(vip.release(LIMIT))
-                .isEqualTo(new VipOutcome.Released("10.77.0.100 is not here"));
+                .isEqualTo(new VipOutcome.Released("10.77.0.100 is not on this host"));
 
         assertThat(vip.acquire(LIMIT))
                 .isEqualTo(new VipOutcome.Held("10.77.0.100/32 on eth0, announced"));
@@ -182,7 +182,7 @@ public final class NamespaceCases {
                 .contains("not announced: eth0 has no carrier");
 
         sh("ip link set eth0 down");
-        assertThat(address(VIP, 32).acquire(LIMIT).detail()).contains("eth0 is switched off");
+        assertThat(address(VIP, 32).acquire(LIMIT).detail()).contains("eth0 is down");
     }
 
     private static void leftOvers() throws Exception {
@@ -256,7 +256,7 @@ public final class NamespaceCases {
 
         assertThat(vip.acquire(LIMIT))
                 .isInstanceOf(VipOutcome.TimedOut.class)
-                .matches(it -> it.detail().contains("if_up_cmd did not end within 500 ms"));
+                .matches(it -> it.detail().contains("if_up_cmd did not finish within 500 ms"));
         sh("ip addr add 10.77.0.100/24 dev eth0");
         assertThat(vip.release(LIMIT)).isInstanceOf(VipOutcome.TimedOut.class);
         assertThat(vip.isHeld()).isFalse();
@@ -274,8 +274,8 @@ public final class NamespaceCases {
         assertThat(outcome)
                 .isEqualTo(
                         new VipOutcome.Failed(
-                                "if_up_cmd succeeded, but 10.77.0.100 is on no interface of this"
-                                        + " host"));
+                                "if_up_cmd succeeded, but 10.77.0.100 is not on any"
+                                        + " interface of this host"));
 
         sh("ip addr add 10.77.0.101/24 dev eth0");
         CommandVirtualIp down =
@@ -298,7 +298,7 @@ public final class NamespaceCases {
         assertThat(vip.release(LIMIT).succeeded()).isTrue();
         assertThat(log).doesNotExist();
 
-        assertThat(vip.acquire(LIMIT).detail()).contains("cannot be verified here");
+        assertThat(vip.acquire(LIMIT).detail()).contains("cannot be verified locally");
         assertThat(vip.isHeld()).isTrue();
         assertThat(vip.release(LIMIT).succeeded()).isTrue();
         assertThat(vip.isHeld()).isFalse();

@@ -48,7 +48,7 @@ public final class PeerAdmission {
                             + info.nodeName()
                             + "\" at "
                             + sourceAddress
-                            + " does not fit wd_authkey");
+                            + " does not match wd_authkey");
         }
         Optional<NodeAddress> match =
                 config.remotes().stream()
@@ -57,7 +57,7 @@ public final class PeerAdmission {
         return match.<Decision>map(node -> new Admit(node.id()))
                 .orElseGet(() ->
                         new Refuse(
-                                "no configured node fits \""
+                                "no configured node matches \""
                                         + info.nodeName()
                                         + "\" at "
                                         + sourceAddress

@@ -23,7 +23,7 @@ public final class Watchdog implements StepwiseCore<Event, Effect> {
     /// @param firstCommandId where this node's command ids start; a large random number, so that native nodes
     ///     do not take our packets for replies (protocol v4, 6.2)
     public Watchdog(WatchdogConfig config, int firstCommandId) {
-        this(config, firstCommandId, new VoterMemory.Unknown("it was not kept"));
+        this(config, firstCommandId, new VoterMemory.Unknown("the record was not stored"));
     }
 
     /// Creates a node that has not started yet and may have voted in an earlier run.

@@ -104,7 +104,8 @@ public final class PeriodicWatch implements AutoCloseable {
             try {
                 look.run();
             } catch (RuntimeException fault) {
-                LOG.error("a look failed; the next one may succeed: watch={}", name, fault);
+                LOG.error(
+                        "a periodic check failed; the next one may succeed: watch={}", name, fault);
             }
             rest(pause.get());
         }

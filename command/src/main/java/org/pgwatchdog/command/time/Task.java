@@ -254,7 +254,7 @@ public final class Task<T> {
                 return;
             }
         }
-        LOG.warn("{}; no more of them are started until one has ended", refusal());
+        LOG.warn("{}; no more of them are started until one has finished", refusal());
     }
 
     /// @return the new number

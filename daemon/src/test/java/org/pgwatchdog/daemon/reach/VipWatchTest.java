@@ -123,7 +123,7 @@ class VipWatchTest {
             watch.start();
             await().atMost(LIMIT).until(() -> watch.view().isPresent());
             assertThat(watch.view().orElseThrow().error())
-                    .contains("the name db.no-such-zone.invalid is not resolved");
+                    .contains("could not resolve the name db.no-such-zone.invalid");
         }
     }
 

@@ -184,7 +184,8 @@ public final class HeartbeatDetector implements UnheardPeers {
         return Optional.of(
                 new LifecheckVerdict.Dead(
                         peer,
-                        "No heartbeat signal from node so far, and its pgpool does not answer"));
+                        "No heartbeat signal from node so far, and its Pgpool-II does not"
+                                + " answer"));
     }
 
     /// Checks all peers and returns the changes, ordered by node id.

@@ -84,7 +84,7 @@ public final class LocalPgpoolDetector {
         boolean portFits = port == PortSight.ACCEPTED || port == PortSight.NOT_WATCHED;
         boolean anything = process instanceof ProcessSight.Running || port == PortSight.ACCEPTED;
         return processFits && portFits && anything
-                ? change(true, "pgpool is running")
+                ? change(true, "Pgpool-II is running")
                 : Optional.empty();
     }
 
@@ -92,10 +92,10 @@ public final class LocalPgpoolDetector {
         Optional<String> byProcess =
                 switch (process) {
                     case ProcessSight.Gone(long pid) when !isProcessUnknown() ->
-                            Optional.of("pgpool process " + pid + " is gone");
+                            Optional.of("Pgpool-II process " + pid + " no longer exists");
                     case ProcessSight.NoPid(String why)
                             when withoutPid >= CONFIRMATIONS && !isProcessUnknown() ->
-                            Optional.of("pgpool is not running: " + why);
+                            Optional.of("Pgpool-II is not running: " + why);
                     case ProcessSight.Gone _,
                             ProcessSight.NoPid _,
                             ProcessSight.Running _,
@@ -106,13 +106,14 @@ public final class LocalPgpoolDetector {
             return byProcess;
         }
         if (refused >= CONFIRMATIONS) {
-            return Optional.of("nobody listens on pgpool's port");
+            return Optional.of("the port of Pgpool-II refuses connections");
         }
         if (hanging >= HANGS_MAX) {
-            return Optional.of("pgpool hangs: neither its port nor its PCP port answers");
+            return Optional.of(
+                    "Pgpool-II is not responding: neither its port nor its PCP port answers");
         }
         return isProcessUnknown() && silent >= SILENT_MAX
-                ? Optional.of("pgpool's port does not answer")
+                ? Optional.of("the port of Pgpool-II does not answer")
                 : Optional.empty();
     }
 

@@ -134,8 +134,8 @@ public final class DatagramSockets implements AutoCloseable {
             throw new IOException(
                     "cannot bind the heartbeat socket to heartbeat_device '"
                             + device
-                            + "' (is there such an interface? kernels before 5.7 also demand the"
-                            + " capability CAP_NET_RAW): "
+                            + "' (check that the interface exists; kernels before 5.7 also require"
+                            + " the capability CAP_NET_RAW): "
                             + e.getMessage(),
                     e);
         }
@@ -155,7 +155,7 @@ public final class DatagramSockets implements AutoCloseable {
             ChannelFuture _ = bound.channel().close();
             throw new IOException(
                     cannotOpen(address, device)
-                            + "its thread did not get to run within "
+                            + "its thread was not scheduled within "
                             + openMax.toMillis() / 1000.0
                             + " s: this machine is overloaded, or was paused");
         }

@@ -75,7 +75,8 @@ public final class GreetingProbe {
             int answer = greet(socket);
             return isGreeting(answer)
                     ? new ProbeOutcome.Answered()
-                    : new ProbeOutcome.Failed("no PostgreSQL answer: " + answer);
+                    : new ProbeOutcome.Failed(
+                            "the answer is not in the PostgreSQL protocol: " + answer);
         } catch (ServerAddresses.Unreached e) {
             if (e.failure() instanceof ConnectException) {
                 return refusalCounts

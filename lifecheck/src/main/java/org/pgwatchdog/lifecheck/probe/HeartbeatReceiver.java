@@ -118,7 +118,7 @@ public final class HeartbeatReceiver implements AutoCloseable {
         dialect.heard(peer.get(), heartbeat);
         dialect.heardAt(source.getAddress(), datagram.length);
         if (heartbeat.alive() && !sink.accept(peer.get(), heartbeat.sendMicros(), now)) {
-            reject(RejectReason.OVERLOAD, source, "the life check does not keep up");
+            reject(RejectReason.OVERLOAD, source, "the life check is overloaded");
         }
     }
 
@@ -171,7 +171,7 @@ public final class HeartbeatReceiver implements AutoCloseable {
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             complaints
                     .mayLog("socket")
-                    .ifPresent(_ -> LOG.warn("heartbeat socket failed once", cause));
+                    .ifPresent(_ -> LOG.warn("an operation on the heartbeat socket failed", cause));
         }
     }
 }

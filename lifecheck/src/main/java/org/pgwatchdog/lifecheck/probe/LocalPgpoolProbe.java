@@ -66,7 +66,7 @@ public final class LocalPgpoolProbe {
             return new ProcessSight.NotWatched();
         }
         if (!PID.matcher(text).matches()) {
-            return new ProcessSight.NoPid("the pid file " + file + " holds no process id");
+            return new ProcessSight.NoPid("the pid file " + file + " contains no process id");
         }
         long pid = Long.parseLong(text);
         return isAlive(pid) ? new ProcessSight.Running(pid) : new ProcessSight.Gone(pid);

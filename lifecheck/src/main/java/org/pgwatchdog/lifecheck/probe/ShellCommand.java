@@ -45,7 +45,7 @@ final class ShellCommand {
         }
         try {
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                return new ProbeOutcome.Failed("no end within " + limit.toMillis() + " ms");
+                return new ProbeOutcome.Failed("timed out after " + limit.toMillis() + " ms");
             }
             int status = process.exitValue();
             return status == 0

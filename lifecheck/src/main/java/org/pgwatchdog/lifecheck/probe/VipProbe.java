@@ -37,7 +37,7 @@ public final class VipProbe {
             // Not the last known address: a record that is missing is a finding.
             addresses = List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException _) {
-            return new VipSight.Missed("the name " + host + " is not resolved");
+            return new VipSight.Missed("could not resolve the name " + host);
         }
         try (Socket socket = ServerAddresses.connect(host, port, addresses, limit)) {
             return greet(socket, new InetSocketAddress(socket.getInetAddress(), port), begun);
@@ -50,7 +50,8 @@ public final class VipProbe {
                                         + millis
                                         + " ms: no route, or no host has the address";
                         case ConnectException _ ->
-                                "connection refused: the host is up, but no pgpool listens";
+                                "connection refused: the host is up, but Pgpool-II is not"
+                                        + " listening";
                         case IOException other -> String.valueOf(other.getMessage());
                     });
         } catch (IOException e) {
@@ -71,16 +72,16 @@ public final class VipProbe {
             return missed(
                     address,
                     answer < 0
-                            ? "connected, but closed without a greeting"
-                            : "connected, but what listens there is not pgpool");
+                            ? "connected, but the connection was closed without a response"
+                            : "connected, but the server is not Pgpool-II");
         } catch (SocketTimeoutException _) {
             return missed(
                     address,
-                    "connected, but no greeting within "
+                    "connected, but no response within "
                             + millis
-                            + " ms: pgpool hangs or has no free process");
+                            + " ms: Pgpool-II hangs or has no free process");
         } catch (IOException e) {
-            return missed(address, "connected, but then: " + e.getMessage());
+            return missed(address, "connected, but the connection then failed: " + e.getMessage());
         }
     }
 

@@ -63,7 +63,9 @@ class LocalPgpoolDetectorTest {
             assertThat(detector.observe(PortSight.SILENT)).isEmpty();
         }
         assertThat(detector.observe(PortSight.SILENT))
-                .contains(new LifecheckVerdict.Dead(NodeId.of(0), "pgpool's port does not answer"));
+                .contains(
+                        new LifecheckVerdict.Dead(
+                                NodeId.of(0), "the port of Pgpool-II does not answer"));
     }
 
     @Test

@@ -109,7 +109,7 @@ class LocalProbesTest {
     void commandThatHangsIsKilledWithItsChildren() throws IOException {
         Path file = directory.resolve("child");
         assertThat(ask("sleep 60 & echo $! >" + file + "; wait"))
-                .isEqualTo(new ProbeOutcome.Failed("no end within 300 ms"));
+                .isEqualTo(new ProbeOutcome.Failed("timed out after 300 ms"));
         long child = Long.parseLong(Files.readString(file).strip());
         await().until(() ->
                 ProcessHandle.of(child).isEmpty()

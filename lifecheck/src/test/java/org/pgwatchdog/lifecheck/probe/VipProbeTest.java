@@ -55,14 +55,14 @@ class VipProbeTest {
         try (Listener gone = Listener.mute()) {
             port = gone.port();
         }
-        assertThat(missed(port)).contains("port " + port, "no pgpool listens");
+        assertThat(missed(port)).contains("port " + port, "Pgpool-II is not listening");
     }
 
     @Test
     void aPoolThatHangsIsToldFromADeadWay() throws IOException {
         try (Listener hanging = Listener.mute();
                 Listener hole = Listener.blackHole()) {
-            assertThat(missed(hanging.port())).contains("pgpool hangs or has no free process");
+            assertThat(missed(hanging.port())).contains("Pgpool-II hangs or has no free process");
             assertThat(missed(hole.port())).contains("no answer within 400 ms");
         }
     }
@@ -71,15 +71,15 @@ class VipProbeTest {
     void whatIsNoPoolIsNotTakenForOne() throws IOException {
         try (Listener other = Listener.greeting("HTTP/1.1 400 Bad Request");
                 Listener closing = Listener.greeting("")) {
-            assertThat(missed(other.port())).contains("what listens there is not pgpool");
-            assertThat(missed(closing.port())).contains("closed without a greeting");
+            assertThat(missed(other.port())).contains("the server is not Pgpool-II");
+            assertThat(missed(closing.port())).contains("closed without a response");
         }
     }
 
     @Test
     void aNameThatIsNotResolvedIsSaid() {
         assertThat(probe.ask("no-such-host.invalid", 5432))
-                .isEqualTo(new VipSight.Missed("the name no-such-host.invalid is not resolved"));
+                .isEqualTo(new VipSight.Missed("could not resolve the name no-such-host.invalid"));
     }
 
     private String missed(int port) {

@@ -73,13 +73,14 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
             }
             if (count > 0) {
                 LOG.info(
-                        "pgpool was still waiting for {}, which is detached: connections reset: {}",
+                        "Pgpool-II was still waiting for {}, which is detached:"
+                                + " connections reset: {}",
                         backend,
                         count);
             }
             return count > 0;
         } catch (IOException e) {
-            LOG.debug("cannot reset pgpool's connections to {}", backend, e);
+            LOG.debug("cannot reset the connections of Pgpool-II to {}", backend, e);
             return false;
         }
     }
@@ -110,7 +111,7 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
         int count = isRemote(id) ? resetOrQuit(backends.get(id), children) : quit(children);
         if (count > 0) {
             LOG.info(
-                    "pgpool had kept sessions at its former primary: backend={} ended={}",
+                    "Pgpool-II still had sessions on its former primary: backend={} ended={}",
                     id,
                     count);
         }
@@ -120,7 +121,7 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
         try {
             return reset(backend, socketsOf(children));
         } catch (IOException e) {
-            LOG.debug("cannot reset pgpool's connections to {}", backend, e);
+            LOG.debug("cannot reset the connections of Pgpool-II to {}", backend, e);
             return quit(children);
         }
     }
@@ -151,7 +152,7 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
         for (int id : ids) {
             if (isRemote(id) && !sockets.isEmpty()) {
                 String waited =
-                        "pgpool was still waiting for backend " + id + ", which is detached: ";
+                        "Pgpool-II was still waiting for backend " + id + ", which is detached: ";
                 end(backends.get(id), sockets, byForce ? processes : List.of())
                         .ifPresent(what -> done.add(waited + what));
             }
@@ -165,10 +166,10 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
             int count = reset(backend, sockets);
             return count == 0 ? Optional.empty() : Optional.of("connections reset: " + count);
         } catch (UnknownHostException e) {
-            LOG.debug("cannot find pgpool's connections to {}", backend, e);
+            LOG.debug("cannot find the connections of Pgpool-II to {}", backend, e);
             return Optional.empty();
         } catch (IOException e) {
-            LOG.debug("cannot reset pgpool's connections to {}", backend, e);
+            LOG.debug("cannot reset the connections of Pgpool-II to {}", backend, e);
             return mayEnd.stream()
                     .filter(one -> one.isWorker() && hangsAt(backend, one))
                     .filter(PoolProcess::terminate)
@@ -176,10 +177,10 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
                     .map(one ->
                             "the connection cannot be reset ("
                                     + e.getMessage()
-                                    + "), so pgpool's worker process "
+                                    + "), so Pgpool-II's worker process "
                                     + one.pid()
-                                    + " was ended; restart pgpool when you can, it does not check the"
-                                    + " delay of standbys until then");
+                                    + " was terminated; restart Pgpool-II when you can, because it"
+                                    + " does not check the replication delay until then");
         }
     }
 

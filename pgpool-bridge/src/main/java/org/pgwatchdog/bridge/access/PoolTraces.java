@@ -87,14 +87,15 @@ public record PoolTraces(Path pidFile, Path statusFile) {
                         StandardOpenOption.WRITE,
                         StandardOpenOption.TRUNCATE_EXISTING);
                 LOG.info(
-                        "pgpool will start with the cluster's backend status backends={} file={}",
+                        "Pgpool-II will start with the cluster's backend status"
+                                + " backends={} file={}",
                         wanted,
                         statusFile);
             }
         } catch (NoSuchFileException _) {
-            LOG.debug("pgpool has no status file {}", statusFile);
+            LOG.debug("Pgpool-II has no status file {}", statusFile);
         } catch (IOException e) {
-            LOG.debug("pgpool's status file cannot be changed", e);
+            LOG.debug("Pgpool-II's status file cannot be changed", e);
         }
     }
 

@@ -142,8 +142,8 @@ record AwsSection(ConfigValues configValues) {
         if (configValues.flag("aws_delete_route_on_release")) {
             configValues.warning(
                     "aws_delete_route_on_release",
-                    "deletes the routes by which aws_vpc_id selects its tables; a node that starts"
-                            + " afterwards finds no table",
+                    "deletes the routes by which aws_vpc_id selects its tables; a node"
+                            + " that starts afterwards finds no route table",
                     "off, or aws_route_table_ids");
         }
     }

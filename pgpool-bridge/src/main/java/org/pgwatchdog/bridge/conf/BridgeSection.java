@@ -121,8 +121,8 @@ record BridgeSection(ConfigValues configValues) {
         if (wanted && replicates && configValues.isWritten("failover_when_quorum_exists")) {
             configValues.warning(
                     "failover_when_quorum_exists",
-                    "is off, but pgpool itself replicates: if only some pools detach a backend, it"
-                            + " misses their writes",
+                    "is off, but Pgpool-II itself replicates: if only some Pgpool-II"
+                            + " instances detach a backend, that backend misses their writes",
                     "off");
         }
         return wanted && !replicates;
@@ -221,24 +221,25 @@ record BridgeSection(ConfigValues configValues) {
                 configValues.problem(
                         key,
                         "is pgwatchdog's own hook, which would call itself",
-                        "the operator's command, or '', in the file given last; pgpool.conf keeps the"
-                                + " notify line");
+                        "your own command, or '', in the last configuration file; leave"
+                                + " the notify line in pgpool.conf");
             }
         }
     }
 
     private void reportNoPcpUser(Mode mode) {
-        String valid = "a user of the local pgpool's pcp.conf";
+        String valid = "a user in the pcp.conf of the local Pgpool-II";
         if (mode == Mode.MANAGED) {
             configValues.problem(
                     "bridge_pcp_user",
-                    "is not set, and bridge_mode is 'managed': pgpool could not be told to attach or detach",
+                    "is not set, and bridge_mode is 'managed': pgwatchdog could not"
+                            + " attach or detach backends in Pgpool-II",
                     valid);
         } else {
             configValues.warning(
                     "bridge_pcp_user",
-                    "is not set: what other nodes decide does not reach the local pgpool, only"
-                            + " the hooks work",
+                    "is not set: the decisions of other nodes are not applied to the"
+                            + " local Pgpool-II, and only the hooks work",
                     valid);
         }
     }
@@ -256,7 +257,8 @@ record BridgeSection(ConfigValues configValues) {
             configValues.problem(
                     "health_check_period",
                     "is 0 for all backends, and bridge_mode is 'managed': no failure would be noticed",
-                    "a time above 0, such as 5s, in the file given last; pgpool.conf keeps 0");
+                    "a time above 0, such as 5s, in the last configuration file; leave it"
+                            + " at 0 in pgpool.conf");
         }
         for (Backend backend : backends) {
             if (backend.isUsed()

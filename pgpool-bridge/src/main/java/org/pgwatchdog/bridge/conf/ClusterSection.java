@@ -69,7 +69,9 @@ record ClusterSection(ConfigValues configValues) {
                 configValues.hasOldNames() ? new LegacyNodes(configValues).nodes() : modernNodes();
         if (nodes.size() == 1) {
             configValues.warning(
-                    "hostname0", "is the only node", "two nodes or more; natives refuse one");
+                    "hostname0",
+                    "is the only node",
+                    "two nodes or more; the built-in watchdog does not accept a" + " single node");
         }
         Set<String> seen = new HashSet<>();
         for (NodeAddress node : nodes) {
@@ -78,7 +80,7 @@ record ClusterSection(ConfigValues configValues) {
             if (!fresh && !node.host().equals(PLACEHOLDER_HOST)) {
                 configValues.problem(
                         configValues.key(NodeKey.HOST, node.id().value()),
-                        "is the same host with the same port as another node",
+                        "has the same host and port as another node",
                         "nodes that differ in host or in both ports");
             }
         }
@@ -160,7 +162,7 @@ record ClusterSection(ConfigValues configValues) {
         } else if (configValues.flag("enable_consensus_with_half_votes")) {
             configValues.warning(
                     "enable_consensus_with_half_votes",
-                    "is on, but does nothing beside witness_store",
+                    "is on, but has no effect with witness_store",
                     "off on both nodes");
         }
     }
@@ -170,9 +172,11 @@ record ClusterSection(ConfigValues configValues) {
         if (nodes.size() == 2 && !configValues.flag("enable_consensus_with_half_votes")) {
             configValues.warning(
                     "enable_consensus_with_half_votes",
-                    "is off, and there are two nodes: when one fails, the other drops the virtual IP",
-                    "a third node, which needs no database; witness_store (docs/two-hosts.md); or on, where"
-                            + " a network that breaks in two may have two leaders");
+                    "is off, and there are two nodes: when one fails, the other releases"
+                            + " the virtual IP",
+                    "a third node, which needs no database; witness_store"
+                            + " (docs/two-hosts.md); or on, in which case a network partition can"
+                            + " result in two leaders");
         }
     }
 

@@ -106,7 +106,10 @@ public final class ConfConversion {
 
     private static ConversionResult keepDefaults(PgpoolConf conf, Path file) throws IOException {
         if (OldRelease.needsConversion(conf)) {
-            return refused(file, "has the names of 4.1 or earlier", "another release for --from");
+            return refused(
+                    file,
+                    "has the parameter names of Pgpool-II 4.1 or earlier",
+                    "another release for --from");
         }
         ConfText text = new ConfText(file, Files.readAllBytes(file));
         FormerDefaults.writeOut(conf, text);
@@ -129,9 +132,10 @@ public final class ConfConversion {
         if (!OldRelease.isOld(conf)) {
             problems.add(
                     new ConfSource(file, 0),
-                    "has no parameter that only Pgpool-II 3.2 to 4.1 knows: there is nothing to"
-                            + " convert",
-                    "a configuration with wd_hostname, other_pgpool_hostname0, …; for one of 4.2 --from 4.2, which writes out its defaults");
+                    "has no parameter that is specific to Pgpool-II 3.2 to 4.1: there is"
+                            + " nothing to convert",
+                    "a configuration with wd_hostname, other_pgpool_hostname0, …; for a"
+                            + " configuration of 4.2, use --from 4.2, which writes out its defaults");
             return;
         }
         for (ConfEntry entry : conf.entries()) {
@@ -140,13 +144,15 @@ public final class ConfConversion {
             if (modern) {
                 problems.add(
                         entry.source(),
-                        entry.key() + " is a name of 4.2 and later, among names of 3.2 to 4.1",
+                        entry.key()
+                                + " is a parameter of 4.2 and later, but the file also has"
+                                + " parameters of 3.2 to 4.1",
                         "the names of one generation only");
             }
             if (!entry.source().file().equals(file) && LegacyParameters.isOld(entry.key())) {
                 problems.add(
                         entry.source(),
-                        entry.key() + " stands in an included file, which is not converted",
+                        entry.key() + " is set in an included file, which is not converted",
                         "the line in " + file + " itself");
             }
         }

@@ -102,7 +102,8 @@ final class ConfLine {
         if (!atEnd()) {
             throw new SyntaxError(
                     "unexpected text after the value of " + key,
-                    "one value, in quotes if it has blanks or special characters, then a comment");
+                    "one value, in quotes if it has spaces or special characters,"
+                            + " optionally followed by a comment");
         }
         return new Setting(key, value, keyStart, keyEnd, valueStart, valueEnd);
     }
@@ -117,8 +118,8 @@ final class ConfLine {
             throw new SyntaxError(
                     "there is an invisible character at the parameter name, a "
                             + invisible.get()
-                            + ", so that pgpool does not know the name",
-                    "the line typed anew, with ordinary blanks");
+                            + ", so Pgpool-II does not recognize the name",
+                    "the line retyped with ordinary spaces");
         }
         if (position == start || Character.isDigit(text.charAt(start))) {
             throw new SyntaxError(
@@ -180,7 +181,7 @@ final class ConfLine {
             throw new SyntaxError(
                     "the value of "
                             + key
-                            + " is in double or typographic quotes, which pgpool does not know",
+                            + " is in double or typographic quotes, which Pgpool-II does not accept",
                     "single quotes: " + FORM);
         }
         if (value.isEmpty() && position < text.length() && Invisible.lengthAt(text, position) > 0) {
@@ -189,12 +190,12 @@ final class ConfLine {
                             + key
                             + ", a "
                             + Invisible.find(text.substring(position)).orElseThrow(),
-                    "the line typed anew, with ordinary blanks");
+                    "the line retyped with ordinary spaces");
         }
         if (value.length() > ConfLimits.VALUE_LENGTH_MAX || !BARE_VALUE.matcher(value).matches()) {
             throw new SyntaxError(
                     "the value of " + key + " needs quotes",
-                    FORM + "; without quotes only numbers and plain words");
+                    FORM + "; only numbers and plain words can be written without quotes");
         }
         return checked(key, value);
     }

@@ -102,7 +102,7 @@ final class ConfText {
     /// @param line as it is to be written
     void insert(Optional<String> anchor, String line, String why) {
         String name = line.substring(0, line.indexOf(' '));
-        put(anchor, latin1(line), name + " is put in" + (why.isEmpty() ? "" : ": " + why));
+        put(anchor, latin1(line), name + " is added" + (why.isEmpty() ? "" : ": " + why));
     }
 
     private void put(Optional<String> anchor, String line, String note) {
@@ -119,7 +119,7 @@ final class ConfText {
     /// Adds a line that gives `name` the value of `source`, at the same place as [#insert].
     void insertCopy(Optional<String> anchor, String name, String source) {
         String value = written(source);
-        put(anchor, name + " = " + value, name + " is put in, with the value of " + source);
+        put(anchor, name + " = " + value, name + " is added, with the value of " + source);
     }
 
     /// Records a remark about the setting `key`.
@@ -154,7 +154,7 @@ final class ConfText {
     private void dropOverridden(String key) {
         List<Integer> all = places.getOrDefault(key, List.of());
         for (int index : all.subList(0, all.size() - 1)) {
-            off(index, key, "line " + line(key) + " said otherwise and counted");
+            off(index, key, "overridden by line " + line(key));
         }
     }
 

@@ -132,7 +132,7 @@ final class ConfigValues {
         try {
             return effective.directory().resolve(text).normalize();
         } catch (InvalidPathException impossible) {
-            problem(name, "is no possible path", "a path");
+            problem(name, "is not a valid path", "a path");
             return fallback;
         }
     }

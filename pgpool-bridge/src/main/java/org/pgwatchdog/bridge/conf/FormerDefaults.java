@@ -54,7 +54,7 @@ public final class FormerDefaults {
             }
         }
         defaults.keySet().removeIf(text::has);
-        insert(defaults, text, "the default of that time; it has changed since");
+        insert(defaults, text, "the default of the old release; it has changed since");
     }
 
     private static void insert(Map<String, String> defaults, ConfText text, String why) {

@@ -37,24 +37,24 @@ record GenerationSection(ConfigValues configValues) {
             if (isComplete && !key.equals(NodeKey.WD_PORT.own())) {
                 configValues.warning(
                         key,
-                        "is a name of Pgpool-II 3.2 to 4.1; it is ignored, because the file also has"
-                                + " the names of 4.2 and later",
-                        "nothing: the line can go");
+                        "is a parameter of Pgpool-II 3.2 to 4.1; it is ignored, because"
+                                + " the file also has the parameters of 4.2 and later",
+                        "nothing: the line can be removed");
             } else if (isComplete) {
                 configValues.warning(
                         key,
-                        "is ignored, because the file also has the names of 4.2 and later; pgpool of"
-                                + " 4.2 and newer does not start with it",
-                        "nothing: the line can go");
+                        "is ignored, because the file also has the parameters of 4.2 and"
+                                + " later; Pgpool-II 4.2 and later does not start with it",
+                        "nothing: the line can be removed");
             } else {
-                configValues.problem(key, "is a name of Pgpool-II 3.2 to 4.1", CONVERT);
+                configValues.problem(key, "is a parameter of Pgpool-II 3.2 to 4.1", CONVERT);
             }
         }
         for (Parameter parameter : LegacyParameters.POOL) {
             if (configValues.isWritten(parameter.name())) {
                 configValues.warning(
                         parameter.name(),
-                        "is a name of Pgpool-II 3.2 to 4.1, which is not read",
+                        "is a parameter of Pgpool-II 3.2 to 4.1, and is ignored",
                         "backend_clustering_mode");
             }
         }
@@ -88,8 +88,8 @@ record GenerationSection(ConfigValues configValues) {
         if (LifecheckSection.deadtime(configValues).compareTo(DEADTIME_MIN) < 0) {
             configValues.problem(
                     method == LifecheckMethod.QUERY ? "wd_interval" : "wd_heartbeat_deadtime",
-                    "gives too short a time until a node counts as dead",
-                    "at least " + ValueText.shown(DEADTIME_MIN) + " until then");
+                    "results in too short a deadtime (the time until a node is considered dead)",
+                    "a deadtime of at least " + ValueText.shown(DEADTIME_MIN));
         }
         judgePool();
     }
@@ -152,7 +152,7 @@ record GenerationSection(ConfigValues configValues) {
         if (!old.isEmpty() && !modern.isEmpty()) {
             configValues.problem(
                     modern.getFirst(),
-                    "does not go together with " + old.getFirst() + place(old.getFirst()),
+                    "cannot be combined with " + old.getFirst() + place(old.getFirst()),
                     "the names of 3.2 to 3.4 for all nodes, or those of 4.2 and later for all");
         }
         for (String key : LegacyParameters.WITHOUT_EFFECT) {
@@ -167,8 +167,8 @@ record GenerationSection(ConfigValues configValues) {
             if (configValues.text(key).startsWith("/") && configValues.isWritten("if_cmd_path")) {
                 configValues.warning(
                         key,
-                        "begins with '/' and is taken as it stands; natives of 3.2 to 3.4 look for"
-                                + " it below ifconfig_path",
+                        "begins with '/' and is used as an absolute path; the built-in"
+                                + " watchdog of 3.2 to 3.4 looks for it in ifconfig_path",
                         "a command without a directory");
             }
         }

@@ -22,7 +22,7 @@ record HeartbeatConversion(
         convertSelf();
         for (HeartbeatPath path : paths) {
             if (path.node().isEmpty()) {
-                drop(path, "leads to no other node");
+                drop(path, "does not belong to any other node");
             }
         }
         for (NodeAddress node : nodes.subList(1, nodes.size())) {
@@ -44,7 +44,8 @@ record HeartbeatConversion(
         text.insert(
                 place,
                 "heartbeat_hostname" + own + " = '" + nodes.getFirst().host() + "'",
-                "where the others reach this node; add the addresses of further networks");
+                "the address at which the other nodes reach this node; add its addresses"
+                        + " in other networks");
     }
 
     /// Adds a path to a node without one. Old natives never start the life check without a path to each node; since 4.2
@@ -55,7 +56,7 @@ record HeartbeatConversion(
         text.insert(
                 place,
                 "heartbeat_hostname" + number + " = '" + node.host() + "'",
-                "no heartbeat_destination led to this node");
+                "no heartbeat_destination belonged to this node");
         text.insert(place, "heartbeat_port" + number + " = " + port, "the same as this node's");
     }
 
@@ -96,9 +97,9 @@ record HeartbeatConversion(
                         path.hostKey()
                                 + " '"
                                 + path.host()
-                                + "' is taken for an address of node "
+                                + "' is assumed to be an address of node "
                                 + number
-                                + ", from the order: check it");
+                                + " because of its position in the file: check this");
             }
         }
     }

@@ -59,7 +59,7 @@ record LegacyNodes(ConfigValues configValues) {
                                 : NodeKey.WD_PORT;
                 configValues.problem(
                         written.old(id),
-                        "leaves a gap or is one too many",
+                        "leaves a gap in the numbering, or exceeds the maximum number of nodes",
                         "other nodes 0, 1, 2, … without gaps, at most "
                                 + (ConfLimits.NODES_MAX - 1));
                 return List.of();
@@ -91,7 +91,8 @@ record LegacyNodes(ConfigValues configValues) {
             if (destinations.stream().noneMatch(path -> path.node().equals(node.id()))) {
                 configValues.warning(
                         NodeKey.HOST.old(node.id().value()),
-                        "no heartbeat_destinationN leads there: natives never begin their life check",
+                        "has no heartbeat_destinationN: built-in watchdogs never start"
+                                + " their life check in that case",
                         "a heartbeat_destinationN for each other node");
             }
         }

@@ -70,8 +70,9 @@ final class LegacyParameters {
 
     /// The error for a configuration that wants to join 3.2.
     static final String OLDEST_WRONG =
-            "cannot be joined: the watchdog of Pgpool-II 3.2 has neither heartbeats nor keys, and no"
-                    + " question by which a node could find out whether the others still answer it";
+            "is not supported: the watchdog of Pgpool-II 3.2 has neither heartbeats nor"
+                    + " keys, and no request by which a node could check whether the other nodes"
+                    + " still answer it";
 
     static final String OLDEST_VALID =
             "'3' for 3.3 and 3.4, '4' for 3.5 and newer; upgrade the nodes of 3.2 first";

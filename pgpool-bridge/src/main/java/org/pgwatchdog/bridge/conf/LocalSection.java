@@ -79,7 +79,8 @@ record LocalSection(ConfigValues configValues) {
             configValues.problem(
                     ACCEPTED,
                     "is set, but wd_authkey is not",
-                    "wd_authkey too: a cluster without a key has to be stopped to get one");
+                    "wd_authkey too: to add a key to a cluster that has none, you must"
+                            + " stop the cluster");
         }
         AuthMethod method =
                 configValues.text("wd_auth_method").equals("md5")
@@ -117,7 +118,7 @@ record LocalSection(ConfigValues configValues) {
                     "port",
                     "differs from this node's pgpool_port, "
                             + self.pgpoolPort()
-                            + ": the local pgpool is looked for at "
+                            + ": the local Pgpool-II is expected on port "
                             + port,
                     "the same port");
         }

@@ -60,7 +60,7 @@ record NodeConversion(
 
     void convert() {
         if (text.has("watchdog_protocol")) {
-            text.commentOut("watchdog_protocol", "the default, '4', is meant now");
+            text.commentOut("watchdog_protocol", "the default, '4', applies now");
         }
         convertSelf();
         for (NodeAddress node : nodes.subList(1, nodes.size())) {
@@ -91,7 +91,7 @@ record NodeConversion(
             text.insert(
                     place,
                     key.today() + numbers.getFirst() + " = " + configValues.whole(key.own()),
-                    "the default of that time");
+                    "the default of the old release");
         }
     }
 
@@ -100,7 +100,8 @@ record NodeConversion(
         String host = NodeKey.HOST.today() + numbers.getFirst();
         String name = nodes.getFirst().host();
         String hint =
-                "the name of the host this was converted on; the others must know this node by it";
+                "the name of the host on which the file was converted; the other nodes"
+                        + " must use the same name for this node";
         if (configValues.optional(old).isPresent()) {
             text.rename(old, host);
         } else if (text.has(old)) {

@@ -166,14 +166,15 @@ public final class PgpoolConf {
                 String text = new String(bytes, StandardCharsets.ISO_8859_1);
                 if (text.startsWith("\u00ff\u00fe") || text.startsWith("\u00fe\u00ff")) {
                     problems.add(
-                            where, name + " is UTF-16, which pgpool cannot read", "UTF-8 text");
+                            where, name + " is UTF-16, which Pgpool-II cannot read", "UTF-8 text");
                     return Optional.empty();
                 }
                 if (text.stripTrailing().contains("\r") && !text.contains("\n")) {
                     problems.add(
                             where,
                             name
-                                    + " ends its lines with a carriage return alone, so that pgpool sees one",
+                                    + " ends its lines with a carriage return alone, so"
+                                    + " Pgpool-II reads it as a single line",
                             "a line feed at the end of each line");
                     return Optional.empty();
                 }
@@ -219,8 +220,8 @@ public final class PgpoolConf {
                         where,
                         "the value of "
                                 + setting.key()
-                                + " has '' for a quote, with which pgpool does not start if it reads this"
-                                + " file, too",
+                                + " uses '' for a quote; Pgpool-II does not start if it also reads"
+                                + " this file",
                         "a value without single quotes");
             }
         }
@@ -244,7 +245,7 @@ public final class PgpoolConf {
                 Path file = where.file().resolveSibling(name);
                 file(file, depth + 1, Optional.of(where));
             } catch (InvalidPathException unusable) {
-                problems.add(where, "include names no possible file", "a file name");
+                problems.add(where, "include has an invalid file name", "a file name");
             }
         }
     }

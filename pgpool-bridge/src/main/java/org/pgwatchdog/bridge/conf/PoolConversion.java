@@ -10,7 +10,8 @@ import org.pgwatchdog.bridge.conf.BridgeSettings.ClusteringMode;
 /// Converts single parameters: renamed ones, empty ones, the pool's mode, and removed ones.
 record PoolConversion(ConfText text, ConfigValues configValues) {
     private static final String CLUSTERING = "backend_clustering_mode";
-    private static final String WAS_EMPTY = "empty meant the default, which is the same now";
+    private static final String WAS_EMPTY =
+            "an empty value selected the default, which has not changed";
 
     private static final List<String> MODES =
             List.of(
@@ -74,7 +75,7 @@ record PoolConversion(ConfText text, ConfigValues configValues) {
             return;
         }
         if (text.has(key + "0")) {
-            text.commentOut(key, key + "0 is there, too, and pgpool needs an index now");
+            text.commentOut(key, key + "0 is also set, and Pgpool-II now requires an index");
         } else {
             text.rename(key, key + "0");
         }
@@ -87,14 +88,14 @@ record PoolConversion(ConfText text, ConfigValues configValues) {
                     "relcache_query_target",
                     "relcache_query_target",
                     "primary",
-                    "what was called master");
+                    "this value was formerly called master");
         }
         for (int id = 0; id < ConfLimits.NODES_MAX; id++) {
             String key = "backend_flag" + id;
             Optional<String> flag = text.value(key);
             if (flag.filter(words -> words.contains(BackendFlag.OLD_PRIMARY)).isPresent()) {
                 String words = flag.get().replace(BackendFlag.OLD_PRIMARY, "ALWAYS_PRIMARY");
-                text.set(key, key, "'" + words + "'", "ALWAYS_MASTER has another name");
+                text.set(key, key, "'" + words + "'", "ALWAYS_MASTER was renamed");
             }
         }
     }
@@ -121,34 +122,35 @@ record PoolConversion(ConfText text, ConfigValues configValues) {
                 text.commentOut(
                         key,
                         key.equals("parallel_mode")
-                                ? "there is no parallel mode any more"
-                                : CLUSTERING + " says this now");
+                                ? "parallel mode no longer exists"
+                                : CLUSTERING + " has replaced it");
             }
         }
         if (place.isPresent()) {
             text.set(place.get(), CLUSTERING, value, "it is " + value);
         } else {
-            text.insert(Optional.empty(), CLUSTERING + " = " + value, "the default of that time");
+            text.insert(
+                    Optional.empty(), CLUSTERING + " = " + value, "the default of the old release");
         }
         if (mode == ClusteringMode.SLONY) {
-            text.remark(CLUSTERING, "4.7 has no slony mode any more, and does not start with it");
+            text.remark(CLUSTERING, "4.7 no longer has slony mode, and does not start with it");
         }
     }
 
     private static Map<String, String> gone() {
         Map<String, String> gone = new TreeMap<>();
-        String parallel = "there is no parallel mode any more";
+        String parallel = "parallel mode no longer exists";
         for (String key : List.of("dbname", "hostname", "password", "port", "schema", "user")) {
             gone.put("system_db_" + key, parallel);
         }
         gone.put("pgpool2_hostname", parallel);
-        gone.put("enable_query_cache", "memory_cache_enabled took its place");
-        gone.put("print_timestamp", "log_line_prefix with %t says this now");
-        gone.put("print_user", "log_line_prefix with %u says this now");
-        gone.put("debug_level", "log_min_messages says this now");
-        gone.put("pcp_timeout", "there is no such limit any more");
+        gone.put("enable_query_cache", "memory_cache_enabled has replaced it");
+        gone.put("print_timestamp", "log_line_prefix with %t has replaced it");
+        gone.put("print_user", "log_line_prefix with %u has replaced it");
+        gone.put("debug_level", "log_min_messages has replaced it");
+        gone.put("pcp_timeout", "this limit no longer exists");
         gone.put("backend_socket_dir", "backend_hostnameN names the directory now");
-        gone.put("allow_inet_domain_socket", "listen_addresses says this now");
+        gone.put("allow_inet_domain_socket", "listen_addresses has replaced it");
         return gone;
     }
 }

@@ -48,7 +48,8 @@ public record ReplicationSettings(
                                     words.length() <= OPTIONS_LENGTH_MAX
                                             && OPTIONS.matcher(words).matches()
                                             && !RESERVED.matcher(words).find(),
-                            "words for libpq, such as 'sslmode=verify-full'; no address, user or password"),
+                            "libpq connection parameters, such as 'sslmode=verify-full';"
+                                    + " no address, user or password"),
                     Parameter.bytes("replication_slot_limit", 16L << 30),
                     Parameter.flag("replication_auto_copy", false));
 
@@ -85,7 +86,8 @@ public record ReplicationSettings(
         if (values.isMissing("wd_authkey")) {
             values.problem(
                     "wd_authkey",
-                    "is not set, and manage_replication is on: any host could have a standby promoted",
+                    "is not set, and manage_replication is on: any host could request the"
+                            + " promotion of a standby",
                     "a key, the same on all nodes");
         }
         if (values.text("replication_user").isEmpty()) {
@@ -104,8 +106,8 @@ public record ReplicationSettings(
             if (backend.isUsed() && !names.add(nameOf(backend).toLowerCase(Locale.ROOT))) {
                 values.problem(
                         "backend_application_name" + backend.id(),
-                        "is the name of another backend, too",
-                        "a name of its own");
+                        "is also the name of another backend",
+                        "a unique name");
             }
         }
     }
@@ -116,7 +118,7 @@ public record ReplicationSettings(
         }
         if (bridge.mode() == BridgeSettings.Mode.OFF) {
             return Optional.of(
-                    "does not work with bridge_mode = 'off': nobody would notice a failure");
+                    "does not work with bridge_mode = 'off': no failure would be detected");
         }
         if (bridge.clusteringMode() != BridgeSettings.ClusteringMode.STREAMING_REPLICATION) {
             return Optional.of("needs backend_clustering_mode = 'streaming_replication'");

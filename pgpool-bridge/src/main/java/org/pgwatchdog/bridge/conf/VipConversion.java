@@ -15,7 +15,10 @@ record VipConversion(ConfText text, ConfigValues configValues) {
 
     void convert(OldRelease release) {
         if (text.value(VIP).filter(Validators::isName).isPresent()) {
-            text.remark(VIP, "delegate_ip is a name: write its address, which 4.x needs");
+            text.remark(
+                    VIP,
+                    "delegate_ip is a host name: replace it with its IP address, which"
+                            + " 4.x requires");
         }
         if (release != OldRelease.V3_5_TO_4_1) {
             boolean used = configValues.optional(VIP).isPresent() || configValues.isRejected(VIP);
@@ -31,11 +34,11 @@ record VipConversion(ConfText text, ConfigValues configValues) {
     private void keepDefault(String key, boolean used) {
         boolean empty = text.isEmpty(key);
         String value = "'" + configValues.text(key) + "'";
-        String why = "the default of 3.2 to 3.4; that of 4.x is another command";
+        String why = "the default of 3.2 to 3.4; 4.x has a different default command";
         if (empty && used) {
             text.set(key, key, value, why);
         } else if (empty) {
-            text.commentOut(key, "empty meant the default");
+            text.commentOut(key, "an empty value selected the default");
         } else if (!text.has(key) && used) {
             text.insert(Optional.of(VIP), key + " = " + value, why);
         }
@@ -47,8 +50,8 @@ record VipConversion(ConfText text, ConfigValues configValues) {
                 text.remark(
                         key,
                         key
-                                + " begins with '/': 3.2 to 3.4 looked for it below the configured"
-                                + " path, 4.x takes it as it stands");
+                                + " begins with '/': 3.2 to 3.4 looked for it in the"
+                                + " configured path, but 4.x uses it as an absolute path");
             }
         }
     }

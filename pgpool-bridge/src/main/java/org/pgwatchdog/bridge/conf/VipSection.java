@@ -105,7 +105,10 @@ record VipSection(ConfigValues configValues) {
         } else if (configValues.flag("vip_bound_to_process")) {
             configValues.problem(MORE, "does not work with vip_bound_to_process", "''");
         } else if (more.contains(configValues.text("delegate_ip"))) {
-            configValues.problem(MORE, "has the address of delegate_ip, too", "the others only");
+            configValues.problem(
+                    MORE,
+                    "also contains the address of delegate_ip",
+                    "only the additional addresses");
         }
         return more;
     }
@@ -192,7 +195,7 @@ record VipSection(ConfigValues configValues) {
                             + ValueText.shown(Lease.LENGTH_MIN)
                             + " to "
                             + ValueText.shown(max)
-                            + ", four fifths of the time until a node counts as dead");
+                            + ", four fifths of the time until a node is considered dead");
         }
     }
 
@@ -231,7 +234,7 @@ record VipSection(ConfigValues configValues) {
                     "delegate_ip",
                     "is an IPv6 address, which "
                             + VipMethods.names(List.of(method))
-                            + " cannot lead",
+                            + " does not support",
                     "an IPv4 address");
         }
     }

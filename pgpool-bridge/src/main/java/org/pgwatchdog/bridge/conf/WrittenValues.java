@@ -158,7 +158,7 @@ final class WrittenValues {
                             .findFirst()
                             .orElse(found.getFirst())
                             .getHostAddress();
-            warn(entry, "is a name; its address now is " + address, address);
+            warn(entry, "is a host name; it currently resolves to " + address, address);
             return address;
         } catch (UnknownHostException unknown) {
             return entry.value();
@@ -173,8 +173,8 @@ final class WrittenValues {
                 && isPools) {
             warn(
                     entry,
-                    "has a unit, with which pgpool 4.2 and later does not start if it reads this"
-                            + " file, too",
+                    "has a unit; Pgpool-II 4.2 and later does not start if it also reads"
+                            + " this file",
                     "a plain number, or " + entry.key() + "0, … with units");
         }
         if (NativeParameters.WHOLE_SECONDS.contains(entry.key())
@@ -184,20 +184,23 @@ final class WrittenValues {
                         .isPresent()) {
             warn(
                     entry,
-                    "is rounded to 0 seconds by pgpool, which then does not start if it reads"
-                            + " this file, too",
-                    "1s or more, or the line in the file given last");
+                    "is rounded to 0 seconds by Pgpool-II, which then does not start if"
+                            + " it also reads this file",
+                    "1s or more, or the same line in the last configuration file");
         }
         if (!legacy
                 && entry.key().startsWith("backend_flag")
                 && entry.value().contains(BackendFlag.OLD_PRIMARY)) {
             warn(
                     entry,
-                    "has a flag of Pgpool-II 3.7 to 4.1; with it, later releases of pgpool do not start",
+                    "has a flag of Pgpool-II 3.7 to 4.1; later releases do not start with it",
                     "ALWAYS_PRIMARY");
         }
         if (entry.value().matches(".*\\$_IP_(?!\\$).*")) {
-            warn(entry, "has '$_IP_' without its last '$': it stays as it is", "$_IP_$");
+            warn(
+                    entry,
+                    "has '$_IP_' without its last '$': it is not replaced with the address",
+                    "$_IP_$");
         }
     }
 
@@ -226,7 +229,7 @@ final class WrittenValues {
             Path file = conf.directory().resolve(name);
             String text = SecretFile.read(file);
             if (SecretFile.isOpenToAll(file)) {
-                warn(entry, "the file " + file + " can be read by everybody", "mode 0600");
+                warn(entry, "the file " + file + " can be read by all users", "mode 0600");
             }
             if (!text.isEmpty()) {
                 // This file changes while the daemon runs, so it is read at each login.
@@ -239,7 +242,7 @@ final class WrittenValues {
         } catch (IOException unusable) {
             refuse(entry, "the file " + name + " " + unusable.getMessage(), valid);
         } catch (InvalidPathException impossible) {
-            refuse(entry, "names no possible file", valid);
+            refuse(entry, "is not a valid file name", valid);
         }
         return Optional.empty();
     }
@@ -255,12 +258,13 @@ final class WrittenValues {
         if (modern != null) {
             warn(
                     entry,
-                    "is a name of Pgpool-II 3.2 to 4.1, which is not read",
+                    "is a parameter of Pgpool-II 3.2 to 4.1, and is ignored",
                     modern + "; 'pgwatchdog convert-config FILE' renames it");
         } else if (key.startsWith("include")) {
             warn(
                     entry,
-                    "is a PostgreSQL setting; neither pgpool nor pgwatchdog reads the files it names",
+                    "is a PostgreSQL setting; neither Pgpool-II nor pgwatchdog reads the"
+                            + " files it names",
                     "include 'FILE', once for each file");
         } else if (Parameters.names().contains(key)) {
             boolean isNode = NodeKey.isToday(key);
@@ -268,7 +272,7 @@ final class WrittenValues {
                     .add(
                             about(
                                     entry,
-                                    "needs an index; pgpool does not start without",
+                                    "needs an index; Pgpool-II does not start without one",
                                     key + "0, " + key + "1, …"));
         } else {
             Optional<String> nearest = nearest(key);

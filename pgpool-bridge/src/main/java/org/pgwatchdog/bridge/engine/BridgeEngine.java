@@ -253,8 +253,8 @@ public final class BridgeEngine {
             if (state.settings().canApply()) {
                 state.tell(
                         NoticeLevel.WARN,
-                        "the local pgpool has not said which backends are attached: taking all for"
-                                + " attached");
+                        "the local Pgpool-II has not reported which backends are"
+                                + " attached: taking all of them to be attached");
             }
             seed = Optional.of(allAttached());
         }

@@ -55,7 +55,7 @@ final class ChangeSources {
         }
         if (attached) {
             releaseByHand(backend);
-            wantAttached(backend, "attached by the local pgpool", DesiredChange.Origin.POOL);
+            wantAttached(backend, "attached by the local Pgpool-II", DesiredChange.Origin.POOL);
         } else if (!desiredChanges.concernAll()
                 || desiredChanges.find(DesiredChange.Aim.DETACH, backend).isPresent()) {
             DesiredChange desired = poolDetached(backend);
@@ -74,7 +74,7 @@ final class ChangeSources {
     private DesiredChange poolDetached(int backend) {
         return desiredChanges.probeFirst(
                 detachment(backend, 0),
-                "detached by the local pgpool",
+                "detached by the local Pgpool-II",
                 detachment(backend, SWITCHOVER));
     }
 
@@ -93,7 +93,7 @@ final class ChangeSources {
         desiredChanges.explained(
                 desiredChanges.probeFirst(
                         detachment(oldPrimary, 0),
-                        "detached by the local pgpool",
+                        "detached by the local Pgpool-II",
                         new FailoverRequest(FailoverKind.PROMOTE, ORDERED, List.of(backend))));
     }
 
@@ -107,7 +107,7 @@ final class ChangeSources {
                 DesiredChange.Aim.DETACH, backend, desired -> !desired.isConfirmed());
         state.tell(
                 NoticeLevel.INFO,
-                "backend " + backend + " is attached by hand: its quarantine ends");
+                "backend " + backend + " was attached manually: its quarantine ends");
         return true;
     }
 
@@ -128,7 +128,9 @@ final class ChangeSources {
     /// because replacing it cannot be undone.
     void hostSilent(int backend) {
         if (state.settings().fenced() && backend == state.backends().primary()) {
-            primaryDied(backend, "its host is silent, neither its watchdog nor PostgreSQL answers");
+            primaryDied(
+                    backend,
+                    "its host is not responding, neither its watchdog nor PostgreSQL answers");
             return;
         }
         MonotonicTime since = silentSince.get(backend);
@@ -152,8 +154,8 @@ final class ChangeSources {
                     NoticeLevel.WARN,
                     "backend "
                             + backend
-                            + " is quarantined on this node: its host is silent, neither its watchdog nor"
-                            + " PostgreSQL answers");
+                            + " is quarantined on this node: its host is not responding, neither"
+                            + " its watchdog nor PostgreSQL answers");
         }
     }
 
@@ -245,7 +247,10 @@ final class ChangeSources {
 
     /// Requests the attachment of a standby for `auto_failback`.
     void standbyStreams(int backend) {
-        wantAttached(backend, "auto_failback: it streams again", DesiredChange.Origin.ORDER);
+        wantAttached(
+                backend,
+                "auto_failback: the standby is streaming again",
+                DesiredChange.Origin.ORDER);
     }
 
     private void wantAttached(int backend, String reason, DesiredChange.Origin origin) {
@@ -269,7 +274,7 @@ final class ChangeSources {
         if (desiredChanges.find(DesiredChange.Aim.DETACH, backend).isEmpty()) {
             desiredChanges.want(
                     detachment(backend, FailoverRequest.UPDATE),
-                    "still quarantined here",
+                    "still quarantined on this node",
                     DesiredChange.Origin.HEALTH,
                     MonotonicTime.ZERO);
         }
@@ -284,7 +289,7 @@ final class ChangeSources {
             return;
         }
         if (own.explain(notice) && !notice.byOperator()) {
-            callers.answerNow(caller, true, "pgwatchdog ordered this itself");
+            callers.answerNow(caller, true, "pgwatchdog requested this change itself");
             return;
         }
         FailoverRequest request = requestOf(notice);
@@ -298,7 +303,8 @@ final class ChangeSources {
             callers.answerNow(
                     caller,
                     true,
-                    "the backend is quarantined on this node only; the cluster is not asked");
+                    "the backend is quarantined on this node only; no request is sent to"
+                            + " the cluster");
         } else if (mustDecide(caller, request, "the cluster has that status already")) {
             desiredChanges.join(changeFor(notice, request), caller);
         }
@@ -312,7 +318,7 @@ final class ChangeSources {
             DesiredChange ordered =
                     desiredChanges.want(
                             switchover ? promotion : request,
-                            "reported by pgpool's failover command",
+                            "reported by Pgpool-II's failover command",
                             DesiredChange.Origin.POOL);
             if (notice.kind() == HookCall.Kind.FAILBACK) {
                 desiredChanges.ordered(ordered);
@@ -367,7 +373,7 @@ final class ChangeSources {
             callers.answerNow(caller, true, "its quarantine on this node has ended");
         } else if (mustDecide(caller, request, "already in that state")) {
             desiredChanges.join(
-                    desiredChanges.want(request, "ordered by " + who, DesiredChange.Origin.ORDER),
+                    desiredChanges.want(request, "requested by " + who, DesiredChange.Origin.ORDER),
                     caller);
         }
     }

@@ -96,7 +96,7 @@ final class ClusterBackends {
     /// A copy of the status with some backends in another state, and with this primary.
     BackendStatuses with(List<Integer> ids, BackendState state, int primary) {
         if (statuses == null) {
-            throw new IllegalStateException("nothing is known of the backends yet");
+            throw new IllegalStateException("the backend status is not known yet");
         }
         List<BackendState> states = new ArrayList<>(statuses.states());
         ids.stream()

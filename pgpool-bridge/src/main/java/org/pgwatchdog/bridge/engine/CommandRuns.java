@@ -87,7 +87,7 @@ final class CommandRuns {
             current.notes.add(
                     "backend "
                             + backend
-                            + " has received more than backend "
+                            + " has received more WAL than backend "
                             + current.newMain
                             + " and was chosen as the new primary");
             current.newMain = backend;

@@ -121,7 +121,9 @@ final class DesiredChanges {
     }
 
     void withdraw(DesiredChange.Aim aim, int backend, Predicate<DesiredChange> which) {
-        find(aim, backend).filter(which).ifPresent(desired -> end(desired, true, "taken back"));
+        find(aim, backend)
+                .filter(which)
+                .ifPresent(desired -> end(desired, true, "the request was withdrawn"));
     }
 
     // Progress of the changes.
@@ -185,7 +187,7 @@ final class DesiredChanges {
                 NoticeLevel.INFO,
                 "backend "
                         + desired.backend()
-                        + " answers again, so this node does not ask to give it up");
+                        + " answers again, so this node does not request its failover");
         return OptionalInt.of(desired.backend());
     }
 
@@ -210,16 +212,16 @@ final class DesiredChanges {
         } else if (verdict != AttachChecks.Verdict.UNCLEAR) {
             notAttached(
                     desired,
-                    "it is a primary, and backend "
+                    "it is a primary, but the cluster's primary is backend "
                             + state.backends().primary()
-                            + " is the cluster's. "
+                            + ". "
                             + SecondPrimary.REMEDY);
         } else if (late) {
             notAttached(
                     desired,
-                    "pgpool has it attached, but it follows no primary that is known here, and no"
-                            + " operator's order was seen. To attach it all the same: pgwatchdog notify"
-                            + " failback --node "
+                    "Pgpool-II has it attached, but it does not follow a primary that"
+                            + " this node knows, and no request from an operator was seen. To"
+                            + " attach it anyway, run: pgwatchdog notify failback --node "
                             + desired.backend());
         } else {
             desired.waiting(DesiredChange.Step.DUE, state.now().plus(EngineLimits.RETRY));
@@ -267,7 +269,7 @@ final class DesiredChanges {
                 desired,
                 blackout.othersThan(desired.backend()).isEmpty()
                         ? "this node has no other backend to compare with"
-                        : "no other backend answers this node either");
+                        : "this node cannot reach any other backend either");
     }
 
     private void askCluster(DesiredChange desired) {
@@ -350,7 +352,7 @@ final class DesiredChanges {
 
     private String thoughAlive() {
         return mayBeGivenBack()
-                ? ", though it answers, so an operator ordered it"
+                ? ", although it answers, so an operator must have requested it"
                 : "; it answers, but may have missed writes since";
     }
 
@@ -359,11 +361,12 @@ final class DesiredChanges {
         String text =
                 "backend "
                         + desired.backend()
-                        + " answers, though the local pgpool has detached it: no failover; "
+                        + " answers, although the local Pgpool-II has detached it: no failover; "
                         + (state.settings().canApply()
-                                ? "telling pgpool to attach it again"
-                                : "attach it there (pcp_attach_node), or if an operator detached it, run"
-                                        + " pgwatchdog notify failover --by-operator");
+                                ? "asking Pgpool-II to attach it again"
+                                : "attach it in that Pgpool-II (pcp_attach_node), or if an"
+                                        + " operator detached it, run pgwatchdog notify failover"
+                                        + " --by-operator");
         state.falseAlarm(desired.backend());
         state.tell(NoticeLevel.WARN, text);
         end(desired, true, text);
@@ -402,8 +405,9 @@ final class DesiredChanges {
         String why =
                 "the watchdogs of this cluster cannot make backend "
                         + desired.backend()
-                        + " the primary: with watchdog_protocol = '3' a switchover goes to the first"
-                        + " attached backend besides the primary; detach those before it first";
+                        + " the primary: with watchdog_protocol = '3' a switchover goes to the"
+                        + " first attached backend other than the primary; first detach the"
+                        + " standbys that have a lower number";
         state.tell(NoticeLevel.WARN, why);
         end(desired, false, why);
     }
@@ -473,7 +477,7 @@ final class DesiredChanges {
             if (state.backends().conformsTo(desired.request())) {
                 end(desired, true, "done");
             } else if (hindrance.isPresent() && !desired.isUnclear()) {
-                state.tell(NoticeLevel.WARN, "given up: " + hindrance.get());
+                state.tell(NoticeLevel.WARN, "request abandoned: " + hindrance.get());
                 end(desired, false, hindrance.get());
             }
         }
@@ -496,7 +500,7 @@ final class DesiredChanges {
                 continue;
             }
             switch (desired.step()) {
-                case PROBING -> probed(desired.token(), false, "the probe brought no result");
+                case PROBING -> probed(desired.token(), false, "the probe returned no result");
                 case PROBING_AGAIN -> probedAgain(desired.token(), false);
                 case HELD -> decide(desired, true, "");
                 case COMPARING -> nobodyAnswers(desired);

@@ -169,9 +169,9 @@ final class FailoverExecutor {
         String why =
                 "backend "
                         + current.target()
-                        + " is not attached: it is a primary, as backend "
+                        + " is not attached: it is a primary, and so is backend "
                         + current.oldPrimary
-                        + " is. "
+                        + ". "
                         + SecondPrimary.REMEDY;
         state.tell(NoticeLevel.ERROR, why);
         task = null;
@@ -214,7 +214,7 @@ final class FailoverExecutor {
         }
         FailoverTask switchover = current.asSwitchover(state.backends());
         switchover.notes.add(
-                "backend " + current.target() + " was a standby still, so this was a switchover");
+                "backend " + current.target() + " was still a standby, so this was a switchover");
         task = switchover;
         degenerate(switchover, Optional.empty());
     }
@@ -325,7 +325,7 @@ final class FailoverExecutor {
                         + current.operation.id()
                         + ": backend "
                         + current.newMain
-                        + " still is a standby; the command that failed runs again");
+                        + " is still a standby; running the failed command again");
         List<Integer> nodes = List.copyOf(current.failed);
         current.failed.clear();
         current.runs++;
@@ -354,7 +354,8 @@ final class FailoverExecutor {
                         + " cluster has none until one is promoted"
                         + (state.settings().hooks().promotes()
                                 ? ""
-                                : ". This node has no failover_command, so it has promoted none"));
+                                : ". This node has no failover_command, so it has not"
+                                        + " promoted a standby"));
         searchedInVain = !current.request().has(FailoverRequest.CONFIRMED);
         found(current, BackendStatuses.PRIMARY_NONE);
     }
@@ -426,7 +427,7 @@ final class FailoverExecutor {
                         ? "backend " + primary + " is back as the primary, and stays attached"
                         : "another tool promoted backend "
                                 + primary
-                                + ", which was detached here and is attached again");
+                                + ", which was detached and is now attached again");
         finish(current, false);
     }
 

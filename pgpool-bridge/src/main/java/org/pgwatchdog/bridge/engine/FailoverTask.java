@@ -223,7 +223,7 @@ final class FailoverTask {
                     case ATTACH ->
                             state.settings().isUsed(target())
                                     ? Optional.empty()
-                                    : Optional.of("it is not configured here");
+                                    : Optional.of("the backend is not configured on this node");
                     case PROMOTE -> refusalOfPromotion(state);
                 };
         return reason.map(text -> "nothing done: " + text);

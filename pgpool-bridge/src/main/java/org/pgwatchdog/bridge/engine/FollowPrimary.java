@@ -232,9 +232,10 @@ final class FollowPrimary {
                     NoticeLevel.WARN,
                     "follow_primary_command for backend "
                             + call.node()
-                            + " waits: the new primary, backend "
+                            + " is delayed: the new primary, backend "
                             + call.newMain()
-                            + ", does not answer as one, and the command may delete the backend's data");
+                            + ", does not answer as a primary, and the command may delete the"
+                            + " backend's data");
         }
         if (silences >= EngineLimits.PRIMARY_SILENCES) {
             lock(false);
@@ -259,7 +260,7 @@ final class FollowPrimary {
                         + primary
                         + ", still does not answer: attaching "
                         + ids.stream().map(id -> "backend " + id).collect(Collectors.joining(", "))
-                        + " again, which has not followed it yet and can take over");
+                        + " again, which has not followed the new primary yet and can be promoted");
         lent.addAll(ids);
         state.publish(ids, BackendState.WAITING, primary);
     }
@@ -296,7 +297,7 @@ final class FollowPrimary {
                 NoticeLevel.WARN,
                 "follow_primary_command for backend "
                         + call.node()
-                        + " does not wait until the local pgpool has detached it, after "
+                        + " starts although the local Pgpool-II has not detached the backend within "
                         + EngineLimits.FOLLOW_PATIENCE.toSeconds()
                         + " s: attaching it may fail");
         return true;

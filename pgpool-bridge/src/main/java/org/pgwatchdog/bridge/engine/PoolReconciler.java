@@ -22,9 +22,9 @@ final class PoolReconciler {
     /// Pgpool reads its file again also while it searches (native `pool_sleep`). But since 4.0.24, 4.1.17, 4.2.14, 4.3.7,
     /// 4.4.4 and 4.5.0 the end of a search is fixed when it begins.
     private static final String SEARCH_ENDS =
-            ". If pgpool searches for a primary, it serves nobody meanwhile: write"
-                    + " search_primary_node_timeout = 10 into its own file and restart it (up to"
-                    + " 4.3.6 a reload is enough)";
+            ". While Pgpool-II searches for a primary, it serves no clients: set"
+                    + " search_primary_node_timeout = 10 in its own configuration file and restart"
+                    + " it (up to 4.3.6 a reload is enough)";
 
     private final EngineState state;
     private final DesiredChanges desiredChanges;
@@ -92,7 +92,7 @@ final class PoolReconciler {
         failedLooks = 0;
         if (!reachable) {
             reachable = true;
-            state.tell(NoticeLevel.INFO, "the local pgpool's PCP answers");
+            state.tell(NoticeLevel.INFO, "the local Pgpool-II answers over PCP");
         }
         if (before == null && view.hadChanges() && state.settings().poolReplicates()) {
             for (int id = 0; id < view.backends().size(); id++) {
@@ -133,7 +133,7 @@ final class PoolReconciler {
             reachable = false;
             state.tell(
                     NoticeLevel.WARN,
-                    "the local pgpool does not answer over PCP: "
+                    "the local Pgpool-II does not answer over PCP: "
                             + reason
                             + "; until it does, its backend status is neither read nor changed");
         }
@@ -238,7 +238,7 @@ final class PoolReconciler {
             rest(
                     about,
                     EngineLimits.CHANGE_RETRY,
-                    "the local pgpool refuses to " + inWords(about) + ": " + detail);
+                    "the local Pgpool-II refuses to " + inWords(about) + ": " + detail);
         }
     }
 
@@ -318,10 +318,11 @@ final class PoolReconciler {
         if (isDecided(standby) && !resting.containsKey(inWords(detachment))) {
             state.tell(
                     NoticeLevel.WARN,
-                    "the local pgpool refuses all clients, because it could not reach standby "
+                    "the local Pgpool-II refuses all clients, because it could not reach"
+                            + " standby "
                             + standby
-                            + " for a moment: detaching it here and attaching it again, which ends"
-                            + " that");
+                            + " for a moment: detaching the standby in this Pgpool-II and attaching"
+                            + " it again, so that clients are accepted");
             request(detachment);
         }
     }
@@ -330,7 +331,7 @@ final class PoolReconciler {
         if (!complaints.contains(inWords(next))) {
             state.tell(
                     NoticeLevel.INFO,
-                    "telling the local pgpool to "
+                    "asking the local Pgpool-II to "
                             + inWords(next)
                             + ", to match the cluster's status");
         }
@@ -355,7 +356,7 @@ final class PoolReconciler {
             rest(
                     current,
                     promotion ? EngineLimits.PROMOTE_RETRY : EngineLimits.CHANGE_RETRY,
-                    "the local pgpool was asked to "
+                    "the local Pgpool-II was asked to "
                             + inWords(current)
                             + (accepted
                                     ? " and accepted, but has not done it in "

@@ -245,8 +245,8 @@ final class PrimaryWatch {
                 NoticeLevel.WARN,
                 "backend "
                         + primary
-                        + " is the primary now, though it was detached: all standbys follow it, so it is"
-                        + " attached again");
+                        + " is the primary now, although it was detached: all standbys follow it,"
+                        + " so it is attached again");
         demoted = false;
         lostBefore = false;
         state.publish(List.of(primary), BackendState.WAITING, primary);
@@ -257,7 +257,7 @@ final class PrimaryWatch {
     private void replaced(int old, int primary) {
         found(
                 primary,
-                " now: backend " + old + " is silent, and another tool has replaced it",
+                " now: backend " + old + " is not responding, and another tool has replaced it",
                 state.backends().with(List.of(old), BackendState.DOWN, primary));
     }
 

@@ -120,7 +120,7 @@ final class SecondPrimary {
             int other = followed.get() == primary ? second.backend() : primary;
             detach(other, followed.get(), "all standbys follow backend " + followed.get());
         } else if (second.attachedNow()) {
-            detach(second.backend(), primary, "backend " + primary + " was there before");
+            detach(second.backend(), primary, "backend " + primary + " was the primary first");
         } else if (!told) {
             told = true;
             state.tell(
@@ -129,8 +129,8 @@ final class SecondPrimary {
                             + primary
                             + " and "
                             + second.backend()
-                            + " are both primaries, and no standby tells which is the right one: pgpool may"
-                            + " write to either. Stop the wrong one");
+                            + " are both primaries, and the standbys do not show which is the right"
+                            + " one: Pgpool-II may write to either. Stop the wrong one");
         }
     }
 

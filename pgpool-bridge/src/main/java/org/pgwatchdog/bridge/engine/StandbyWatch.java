@@ -172,7 +172,7 @@ final class StandbyWatch {
                         + lastPrimary
                         + ", does not answer: backend "
                         + id
-                        + ", which had stayed behind, is attached again and can take over");
+                        + ", which had not followed it, is attached again and can be promoted");
         state.publish(List.of(id), BackendState.WAITING, lastPrimary);
     }
 
@@ -181,10 +181,10 @@ final class StandbyWatch {
                 NoticeLevel.ERROR,
                 "backend "
                         + id
-                        + " is detached: it stayed behind when backend "
+                        + " is detached: it did not follow when backend "
                         + primary
-                        + " became the primary, and receives nothing from it. Make it follow"
-                        + " (pcp_recovery_node, pg_rewind), and it is attached again; a"
+                        + " became the primary, and receives no WAL from it. Make it follow the"
+                        + " primary (pcp_recovery_node, pg_rewind), and it is attached again; a"
                         + " follow_primary_command does both at each failover");
         state.publish(List.of(id), BackendState.DOWN, lastPrimary);
         strays.add(id);

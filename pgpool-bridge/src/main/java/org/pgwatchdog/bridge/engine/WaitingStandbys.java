@@ -89,7 +89,8 @@ final class WaitingStandbys {
         if (!behind.isEmpty() && before.containsAll(behind)) {
             state.tell(
                     NoticeLevel.WARN,
-                    "the last leader has left standbys that do not follow the new primary, backend "
+                    "the previous leader has left standbys that do not follow the new"
+                            + " primary, backend "
                             + primary
                             + ": running follow_primary_command for backends "
                             + behind);

@@ -80,7 +80,7 @@ final class BackendWatch implements Runnable {
     /// Waits for the end of the thread after [#close].
     void join(Duration limit) {
         if (Waits.outlasts(thread, limit)) {
-            LOG.warn("a health check does not end node={}", target.id());
+            LOG.warn("a health check did not stop node={}", target.id());
         }
     }
 
@@ -155,7 +155,7 @@ final class BackendWatch implements Runnable {
         ProbeOutcome outcome = logIn();
         if (outcome instanceof ProbeOutcome.Failed failed && failed.timedOut()) {
             LOG.info(
-                    "the first health check ran out of time, trying again node={} why=\"{}\"",
+                    "the first health check timed out, trying again node={} why=\"{}\"",
                     target.id(),
                     failed.reason());
             return logIn();
@@ -178,9 +178,9 @@ final class BackendWatch implements Runnable {
             return judged(e);
         } catch (RuntimeException | OutOfMemoryError e) {
             endSession();
-            LOG.error("a health check broke node={}", target.id(), e);
+            LOG.error("a health check failed with an internal error node={}", target.id(), e);
             return new ProbeOutcome.Failed(
-                    "the check itself broke: " + e, false, FailureKind.UNSEEN);
+                    "internal error in the health check: " + e, false, FailureKind.UNSEEN);
         }
     }
 
@@ -292,7 +292,7 @@ final class BackendWatch implements Runnable {
 
     /// Ends the wait early because the session has ended, but keeps a minimum gap if that happened only recently.
     private void awaitGap(TimeLimit period) throws InterruptedException {
-        LOG.debug("the session has ended, so check now node={}", target.id());
+        LOG.debug("the session has ended, checking now node={}", target.id());
         Duration gap = earlyGap.spent() ? Duration.ZERO : earlyGap.asTimeout();
         awaitBell(gap.compareTo(period.asTimeout()) > 0 ? period.asTimeout() : gap);
         earlyGap = new TimeLimit(HealthLimits.EARLY_GAP);

@@ -67,7 +67,7 @@ public final class ReplicationCheck implements AutoCloseable {
         watch.close();
         survey.close();
         if (watch.outlasts(HealthLimits.CLOSE_MAX)) {
-            LOG.warn("the replication check does not end");
+            LOG.warn("the replication check did not stop");
         }
     }
 

@@ -114,7 +114,7 @@ public final class RoleSurvey implements AutoCloseable {
                                     .anyMatch(row -> !row.getFirst().isBlank()));
         } catch (SessionException e) {
             LOG.debug(
-                    "backend {} does not tell whether it replicates synchronously",
+                    "could not determine whether backend {} replicates synchronously",
                     backend.id(),
                     e);
             return false;
@@ -295,7 +295,7 @@ public final class RoleSurvey implements AutoCloseable {
                 throw e;
             }
             LOG.info(
-                    "a question about replication was refused query=\"{}\" why=\"{}\"",
+                    "a replication status query was refused query=\"{}\" why=\"{}\"",
                     query,
                     e.getMessage());
             return List.of();

@@ -46,7 +46,7 @@ public sealed interface HookOutcome {
             case Failed(int status, var line) ->
                     "failed with exit status " + status + printed(line);
             case TimedOut(var limit, var survivors) ->
-                    "did not end within "
+                    "did not finish within "
                             + limit.toMillis()
                             + " ms and was killed"
                             + spared(survivors);
@@ -60,7 +60,7 @@ public sealed interface HookOutcome {
     }
 
     private static String spared(List<Long> survivors) {
-        return survivors.isEmpty() ? "" : ", but not its processes " + survivors;
+        return survivors.isEmpty() ? "" : ", except for its processes " + survivors;
     }
 
     private static String printed(String line) {

@@ -149,7 +149,7 @@ public final class IpcServer implements AutoCloseable {
             }
             IpcRequest request = codec.decode(frame);
             if (request instanceof IpcRequest.Malformed malformed) {
-                LOG.debug("unusable request request={} reason={}", frame, malformed.reason());
+                LOG.debug("invalid request request={} reason={}", frame, malformed.reason());
                 session.answer(codec.encode(IpcServerCodec.answer(malformed)));
                 return;
             }

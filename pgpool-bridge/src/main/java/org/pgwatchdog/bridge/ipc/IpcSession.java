@@ -65,7 +65,7 @@ final class IpcSession extends SimpleChannelInboundHandler<IpcFrame> {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        closeAfter(requestTime, "no complete request came");
+        closeAfter(requestTime, "no complete request was received");
     }
 
     @Override
@@ -76,7 +76,7 @@ final class IpcSession extends SimpleChannelInboundHandler<IpcFrame> {
             return;
         }
         asked = true;
-        closeAfter(IpcLimits.REPLY_TIME_MAX, "no reply came");
+        closeAfter(IpcLimits.REPLY_TIME_MAX, "no reply was received");
         listener.requested(this, request);
     }
 

@@ -61,7 +61,7 @@ final class IpcSocketFile {
         }
         Path directory = Objects.requireNonNullElse(path.getParent(), path);
         if (!Files.isDirectory(directory)) {
-            throw new IOException("wd_ipc_socket_dir " + directory + " is no directory");
+            throw new IOException("wd_ipc_socket_dir " + directory + " is not a directory");
         }
         BasicFileAttributes attributes;
         try {
@@ -77,8 +77,9 @@ final class IpcSocketFile {
         if (somebodyAnswers()) {
             throw new IOException(
                     path
-                            + " is served by another watchdog: stop it (a local pgpool must have"
-                            + " use_watchdog = off), or give this one another wd_port");
+                            + " is in use by another watchdog: stop it (a local Pgpool-II"
+                            + " must have use_watchdog = off), or give this node another"
+                            + " wd_port");
         }
         Files.deleteIfExists(path);
     }

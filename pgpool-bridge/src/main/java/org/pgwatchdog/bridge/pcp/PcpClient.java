@@ -246,7 +246,7 @@ public final class PcpClient {
                     ? order(talk, new PcpRequest.Attach(id))
                     : new PcpOutcome.Refused<>(
                             "there is no node " + id + " to attach",
-                            "pgpool on " + target + " has " + nodes + " nodes");
+                            "Pgpool-II on " + target + " has " + nodes + " nodes");
         });
     }
 
@@ -332,7 +332,7 @@ public final class PcpClient {
         if (Thread.currentThread().isInterrupted()) {
             return new PcpOutcome.Unreachable<>("interrupted while " + doing);
         }
-        LOG.debug("gave up a call target={} doing=\"{}\"", target, doing);
+        LOG.debug("abandoned a PCP call target={} doing=\"{}\"", target, doing);
         return new PcpOutcome.TimedOut<>(doing, limit);
     }
 
@@ -356,13 +356,13 @@ public final class PcpClient {
             if (login(talk, PcpAuthentication.digest(password))
                     instanceof PcpAnswer.Failure(PcpReport report)) {
                 return new PcpOutcome.Denied<>(
-                        "pgpool on "
+                        "Pgpool-II on "
                                 + target
-                                + " did not let PCP user \""
+                                + " rejected the login of PCP user \""
                                 + target.user()
-                                + "\" in ("
+                                + "\" ("
                                 + report.line()
-                                + "); compare its line in pgpool's pcp.conf with the password file "
+                                + "); compare the user's line in pcp.conf with the password file "
                                 + passfile.file());
             }
             PcpOutcome<T> outcome = steps.run(talk);
@@ -371,7 +371,7 @@ public final class PcpClient {
         } catch (ProtocolException broken) {
             return new PcpOutcome.Broken<>(
                     target
-                            + " does not speak PCP (is it pgpool's pcp_port?): "
+                            + " does not use the PCP protocol (is it Pgpool-II's pcp_port?): "
                             + broken.getMessage());
         } catch (IOException lost) {
             return new PcpOutcome.Unreachable<>(reason(talk, lost));
@@ -409,27 +409,30 @@ public final class PcpClient {
         try {
             talk.send(new PcpRequest.End());
         } catch (IOException gone) {
-            LOG.debug("closed before the farewell target={}", target, gone);
+            LOG.debug(
+                    "the connection was closed before the end of the session target={}",
+                    target,
+                    gone);
         }
     }
 
     private String reason(PcpConversation talk, IOException lost) {
         if (lost instanceof UnknownHostException) {
-            return "the host name \"" + target.host() + "\" of pgpool's PCP is unknown";
+            return "could not resolve the PCP host name \"" + target.host() + "\" of Pgpool-II";
         }
         if (!talk.wasConnected()) {
-            return "no PCP on "
+            return "could not connect to PCP on "
                     + target
                     + " ("
                     + lost.getMessage()
-                    + "); is pgpool running, and are pcp_port, pcp_listen_addresses and"
+                    + "); is Pgpool-II running, and are pcp_port, pcp_listen_addresses and"
                     + " pcp_socket_dir as expected?";
         }
         return lost instanceof EOFException
                 ? target
                         + " closed the connection while "
                         + talk.doing()
-                        + "; pgpool may be stopping or restarting"
+                        + "; Pgpool-II may be stopping or restarting"
                 : "lost the connection while " + talk.doing() + ": " + lost.getMessage();
     }
 }

@@ -122,18 +122,18 @@ final class PcpConversation implements AutoCloseable {
             case PcpRequest.GetHealthStatistics(int id) ->
                     "the health check statistics of node " + id;
             case PcpRequest.GetWatchdog _ -> "the watchdog cluster";
-            case PcpRequest.Attach(int id) -> "the attaching of node " + id;
+            case PcpRequest.Attach(int id) -> "the attachment of node " + id;
             case PcpRequest.Detach(int id, boolean gracefully) ->
-                    "the " + (gracefully ? "graceful " : "") + "detaching of node " + id;
+                    "the " + (gracefully ? "graceful " : "") + "detachment of node " + id;
             case PcpRequest.Promote(int id, boolean _, boolean gracefully) ->
                     "the " + (gracefully ? "graceful " : "") + "promotion of node " + id;
             case PcpRequest.Recover(int id) -> "the recovery of node " + id;
-            case PcpRequest.Stop _ -> "the stop";
+            case PcpRequest.Stop _ -> "the shutdown";
             case PcpRequest.Reload _ -> "the reload";
             case PcpRequest.RotateLog _ -> "the log rotation";
-            case PcpRequest.End _ -> "the farewell";
+            case PcpRequest.End _ -> "the end of the session";
             case PcpRequest.NotServed _, PcpRequest.Malformed _, PcpRequest.Unknown _ ->
-                    "an impossible request";
+                    "an invalid request";
         };
     }
 

@@ -49,7 +49,7 @@ public sealed interface PcpOutcome<T> {
             case Denied<T>(String reason) -> reason;
             case Unreachable<T>(String reason) -> reason;
             case TimedOut<T>(String what, Duration limit) ->
-                    "gave up after " + limit.toMillis() + " ms: " + what;
+                    "timed out after " + limit.toMillis() + " ms: " + what;
             case Broken<T>(String reason) -> reason;
         };
     }

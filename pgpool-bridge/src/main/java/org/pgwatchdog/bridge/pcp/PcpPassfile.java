@@ -69,7 +69,7 @@ public record PcpPassfile(Path file) {
             checkPermissions();
             return text(file, name());
         } catch (AccessDeniedException denied) {
-            throw new IOException(name() + " cannot be read: no permission", denied);
+            throw new IOException(name() + " cannot be read: permission denied", denied);
         } catch (NoSuchFileException gone) {
             throw new IOException(name() + " does not exist", gone);
         }
@@ -104,7 +104,7 @@ public record PcpPassfile(Path file) {
             if (!permissions.isEmpty()) {
                 throw new IOException(
                         name()
-                                + " is open to group or others, so it is not used; run chmod 600 "
+                                + " has group or world access, so it is not used; run chmod 600 "
                                 + file);
             }
         } catch (UnsupportedOperationException noPermissionsHere) {

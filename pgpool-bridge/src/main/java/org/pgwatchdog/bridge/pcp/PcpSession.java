@@ -176,7 +176,7 @@ final class PcpSession extends SimpleChannelInboundHandler<PcpFrame> {
                             request,
                             error(
                                     "not supported by pgwatchdog",
-                                    "use the local pgpool's PCP for this command"));
+                                    "use the PCP port of the local Pgpool-II for this command"));
         }
     }
 
@@ -191,7 +191,7 @@ final class PcpSession extends SimpleChannelInboundHandler<PcpFrame> {
     /// Reads the users on a separate thread. A salt is valid for one attempt.
     private void checkLogin(PcpRequest.Login login) {
         if (salt.isEmpty()) {
-            refuse(login, "no salt was asked for", "authentication failed");
+            refuse(login, "the client did not request a salt", "authentication failed");
             return;
         }
         PcpAnswer.Salt used = salt.get();
@@ -209,7 +209,7 @@ final class PcpSession extends SimpleChannelInboundHandler<PcpFrame> {
                 };
         if (!Task.tryRun("pcp-login", LOGINS_MAX, checking)) {
             verdict.completeExceptionally(
-                    new IOException(LOGINS_MAX + " earlier reads have not ended"));
+                    new IOException(LOGINS_MAX + " earlier reads have not finished"));
         }
         quietly(verdict.whenComplete((right, failed) -> onLoop(() -> admit(login, right, failed))));
     }
@@ -219,7 +219,7 @@ final class PcpSession extends SimpleChannelInboundHandler<PcpFrame> {
         if (failed != null) {
             if (service.mayWarn()) {
                 LOG.warn(
-                        "cannot read the users of PCP file={} reason=\"{}\"",
+                        "cannot read the PCP users file={} reason=\"{}\"",
                         service.users().file(),
                         failed.toString());
             }
@@ -341,7 +341,7 @@ final class PcpSession extends SimpleChannelInboundHandler<PcpFrame> {
         limit(
                 service.patience().request(),
                 () -> {
-                    LOG.debug("a pcp client was silent or slow client={}", client());
+                    LOG.debug("a pcp client timed out client={}", client());
                     close();
                 });
     }

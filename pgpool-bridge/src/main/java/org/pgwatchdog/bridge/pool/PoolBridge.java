@@ -193,8 +193,8 @@ public final class PoolBridge implements AutoCloseable {
                 boolean taken = cluster.offer(new Event.FailoverWanted(ticket, request, reason));
                 if (!taken) {
                     LOG.warn(
-                            "failover request not accepted: the event queue is full, or the node is"
-                                    + " ending; ticket={}",
+                            "failover request not accepted: the event queue is full, or"
+                                    + " the node is shutting down; ticket={}",
                             ticket);
                 }
             }
@@ -277,7 +277,8 @@ public final class PoolBridge implements AutoCloseable {
     private static void releasePool(Runnable work) {
         if (!Task.tryRun("release-pool", CALLS_MAX, work)) {
             LOG.warn(
-                    "pgpool's processes are not signalled: {} earlier calls still hang", CALLS_MAX);
+                    "Pgpool-II's processes are not signalled: {} earlier calls still hang",
+                    CALLS_MAX);
         }
     }
 
@@ -332,6 +333,7 @@ public final class PoolBridge implements AutoCloseable {
         watch.close();
         thread.interrupt();
         statusFile.shutdown();
-        callers.values().forEach(open -> open.complete(new Answer(false, "the node is ending")));
+        callers.values()
+                .forEach(open -> open.complete(new Answer(false, "the node is shutting down")));
     }
 }

@@ -93,7 +93,7 @@ final class PoolWatch implements AutoCloseable {
                         case PoolAccess.Look.Failed(var reason) -> new BridgeEvent.PoolLost(reason);
                     };
         } catch (RuntimeException fault) {
-            LOG.error("looking at the local pgpool failed", fault);
+            LOG.error("could not check the local Pgpool-II", fault);
             news = new BridgeEvent.PoolLost(fault.toString());
         }
         listener.accept(news);

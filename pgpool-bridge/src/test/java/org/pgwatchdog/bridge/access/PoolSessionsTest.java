@@ -36,7 +36,7 @@ class PoolSessionsTest {
                 assertThat(worker.isAlive()).isTrue();
 
                 assertThat(sessions.end(List.of(0), true))
-                        .contains("worker process " + worker.pid() + " was ended");
+                        .contains("worker process " + worker.pid() + " was terminated");
                 assertThat(worker.waitFor(10, TimeUnit.SECONDS)).isTrue();
             } finally {
                 worker.destroyForcibly();

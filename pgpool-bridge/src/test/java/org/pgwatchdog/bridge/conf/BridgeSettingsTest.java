@@ -270,9 +270,9 @@ class BridgeSettingsTest {
             delimiter = '|',
             textBlock =
                     """
-                    bridge_pcp_user = ''             | pgpool.conf:18: bridge_pcp_user = '': is not set, and bridge_mode is 'managed': pgpool could not be told to attach or detach; valid: a user of the local pgpool's pcp.conf
+                    bridge_pcp_user = ''             | pgpool.conf:18: bridge_pcp_user = '': is not set, and bridge_mode is 'managed': pgwatchdog could not attach or detach backends in Pgpool-II; valid: a user in the pcp.conf of the local Pgpool-II
                     backend_port0 = 0                | pgpool.conf:15: backend_hostname0 = 'db0': no backend is configured, and bridge_mode is 'managed'; valid: backend_hostname0, backend_port0, …
-                    health_check_period = 0          | pgpool.conf:18: health_check_period = '0s': is 0 for all backends, and bridge_mode is 'managed': no failure would be noticed; valid: a time above 0, such as 5s, in the file given last; pgpool.conf keeps 0
+                    health_check_period = 0          | pgpool.conf:18: health_check_period = '0s': is 0 for all backends, and bridge_mode is 'managed': no failure would be noticed; valid: a time above 0, such as 5s, in the last configuration file; leave it at 0 in pgpool.conf
                     health_check_user = ''           | pgpool.conf:18: health_check_user = '': is empty, and bridge_mode is 'managed': backend 0 could not be checked; valid: a PostgreSQL user, such as 'nobody'
                     health_check_user0 = ''          | pgpool.conf:18: health_check_user0 = '': is empty, and bridge_mode is 'managed': backend 0 could not be checked; valid: a PostgreSQL user, such as 'nobody'
                     """)
@@ -304,9 +304,9 @@ class BridgeSettingsTest {
     void relayWithoutPcpIsAWarningAndOffIsNone() throws IOException {
         assertThat(warnings("bridge_mode = relay\n"))
                 .containsExactly(
-                        "bridge_pcp_user: is not set: what other nodes decide does not reach the local"
-                                + " pgpool, only the hooks work; valid: a user of the local pgpool's"
-                                + " pcp.conf");
+                        "bridge_pcp_user: is not set: the decisions of other nodes are"
+                                + " not applied to the local Pgpool-II, and only the hooks work;"
+                                + " valid: a user in the pcp.conf of the local Pgpool-II");
         assertThat(warnings("bridge_pcp_user = 'x'\n")).isEmpty();
         assertThat(warnings("local_pgpool = off\n")).isEmpty();
         assertThat(warnings("bridge_mode = off\n")).isEmpty();
@@ -331,9 +331,9 @@ class BridgeSettingsTest {
                         "pgpool.conf:13: "
                                 + key
                                 + " = '\"/usr/bin/pgwatchdog\"  notify failover --node %d': is"
-                                + " pgwatchdog's own hook, which would call itself; valid: the"
-                                + " operator's command, or '', in the file given last; pgpool.conf"
-                                + " keeps the notify line");
+                                + " pgwatchdog's own hook, which would call itself; valid: your own"
+                                + " command, or '', in the last configuration file; leave the"
+                                + " notify line in pgpool.conf");
         assertThat(both).isInstanceOf(SettingsResult.Loaded.class);
     }
 
@@ -384,8 +384,9 @@ class BridgeSettingsTest {
                                 "bridge_mode = off\nreplication_mode = on\n"
                                         + "failover_when_quorum_exists = on\n"))
                 .containsExactly(
-                        "pgpool.conf:15: failover_when_quorum_exists = 'on': is off, but pgpool itself replicates: if only some pools"
-                                + " detach a backend, it misses their writes; valid: off");
+                        "pgpool.conf:15: failover_when_quorum_exists = 'on': is off, but"
+                                + " Pgpool-II itself replicates: if only some Pgpool-II instances"
+                                + " detach a backend, that backend misses their writes; valid: off");
     }
 
     @Test

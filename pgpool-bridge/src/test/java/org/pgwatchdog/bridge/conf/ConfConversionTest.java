@@ -199,7 +199,7 @@ class ConfConversionTest {
 
         assertThat(active(converted)).containsOnlyOnce("backend_clustering_mode = '" + mode + "'");
         assertThat(active(converted)).noneMatch(line -> line.matches("(repl|master|para).*"));
-        assertThat(converted.changes().toString().contains("4.7 has no slony mode"))
+        assertThat(converted.changes().toString().contains("4.7 no longer has slony mode"))
                 .isEqualTo(mode.equals("slony"));
     }
 
@@ -262,7 +262,7 @@ class ConfConversionTest {
         var converted = convert(NODES + "delegate_IP = 'localhost'\n", 0);
 
         assertThat(active(converted)).contains("delegate_IP = 'localhost'");
-        assertThat(converted.changes().toString()).contains("delegate_ip is a name");
+        assertThat(converted.changes().toString()).contains("delegate_ip is a host name");
     }
 
     @ParameterizedTest
@@ -346,7 +346,8 @@ class ConfConversionTest {
 
         assertThat(active(converted))
                 .contains("heartbeat_hostname2 = 'c'", "heartbeat_port2 = 9694");
-        assertThat(changes(converted).toString()).contains("no heartbeat_destination led to this");
+        assertThat(changes(converted).toString())
+                .contains("no heartbeat_destination belonged to this");
     }
 
     @Test
@@ -386,10 +387,7 @@ class ConfConversionTest {
         var converted = convert("wd_port = 9007\n" + NODES, 0);
 
         assertThat(converted.content().lines())
-                .contains(
-                        "#wd_port = 9007",
-                        "wd_port0 = 9001",
-                        "# line 3 said otherwise and counted:");
+                .contains("#wd_port = 9007", "wd_port0 = 9001", "# overridden by line 3:");
     }
 
     @Test
@@ -415,16 +413,16 @@ class ConfConversionTest {
             delimiter = '|',
             textBlock =
                     """
-                    port = 9999                                     | pgpool.conf: has no parameter that only Pgpool-II 3.2 to 4.1 knows
-                    hostname0 = 'a';wd_port0 = 9000                 | pgpool.conf: has no parameter that only Pgpool-II 3.2 to 4.1 knows
-                    wd_port = 9000;hostname0 = 'a'                  | pgpool.conf:2: hostname0 is a name of 4.2 and later
-                    wd_port = 9000;wd_port0 = 9000                  | pgpool.conf:2: wd_port0 is a name of 4.2 and later
+                    port = 9999                                     | pgpool.conf: has no parameter that is specific to Pgpool-II 3.2 to 4.1
+                    hostname0 = 'a';wd_port0 = 9000                 | pgpool.conf: has no parameter that is specific to Pgpool-II 3.2 to 4.1
+                    wd_port = 9000;hostname0 = 'a'                  | pgpool.conf:2: hostname0 is a parameter of 4.2 and later
+                    wd_port = 9000;wd_port0 = 9000                  | pgpool.conf:2: wd_port0 is a parameter of 4.2 and later
                     wd_port = many                                  | pgpool.conf:1: wd_port = 'many': is not valid
                     wd_port = 'x                                    | pgpool.conf:1: the quote of the value of wd_port is not closed
                     other_wd_port0 = 9000                           | other_pgpool_hostname0: is not set
                     wd_hostname = 'a';other_pgpool_hostname1 = 'x'  | pgpool.conf:2: other_pgpool_hostname1 = 'x': leaves a gap
                     wd_port = 9000;heartbeat_destination0 = 'x'     | heartbeat_destination_port0: is not set
-                    wd_port = 9000;include = 'more.conf'            | more.conf:1: wd_hostname stands in an included file
+                    wd_port = 9000;include = 'more.conf'            | more.conf:1: wd_hostname is set in an included file
                     """)
     void whatCannotBeConvertedIsNamed(String text, String expected) throws IOException {
         Files.writeString(directory.resolve("more.conf"), "wd_hostname = 'x'\n");

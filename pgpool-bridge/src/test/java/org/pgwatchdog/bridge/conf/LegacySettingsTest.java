@@ -42,10 +42,10 @@ class LegacySettingsTest {
                     wd_interval = 0                 | is not valid; valid: a time from 20ms to 2147483647s, with us, ms, s, min, h or d; without a unit s
                     master_slave_sub_mode = 'x'     | is not valid; valid: 'slony', 'stream', 'logical'
                     master_slave_mode = 'x'         | is not valid; valid: on or off
-                    vip_lease = '0s'                | is unsafe with watchdog_protocol = '3'; valid: from 200ms to 24s, four fifths of the time until a node counts as dead
-                    vip_lease = '25s'               | is unsafe with watchdog_protocol = '3'; valid: from 200ms to 24s, four fifths of the time until a node counts as dead
-                    hostname0 = 'a'                 | does not go together with other_wd_port0 of pgpool.conf:5
-                    heartbeat_port1 = '9694'        | does not go together with
+                    vip_lease = '0s'                | is unsafe with watchdog_protocol = '3'; valid: from 200ms to 24s, four fifths of the time until a node is considered dead
+                    vip_lease = '25s'               | is unsafe with watchdog_protocol = '3'; valid: from 200ms to 24s, four fifths of the time until a node is considered dead
+                    hostname0 = 'a'                 | cannot be combined with other_wd_port0 of pgpool.conf:5
+                    heartbeat_port1 = '9694'        | cannot be combined with
                     """)
     void badValueIsNamedWithFileLineKeyAndWhatWouldBeValid(String line, String rest)
             throws IOException {
@@ -56,8 +56,8 @@ class LegacySettingsTest {
                         assertThat(problem)
                                 .startsWith("pgpool.conf:8: " + key + " = '")
                                 .contains(
-                                        rest.startsWith("does not go")
-                                                ? "does not go together"
+                                        rest.startsWith("cannot be combined")
+                                                ? "cannot be combined"
                                                 : rest));
     }
 
@@ -81,7 +81,8 @@ class LegacySettingsTest {
                 .singleElement()
                 .asString()
                 .contains(
-                        "watchdog_protocol = '3.2': cannot be joined: the watchdog of Pgpool-II 3.2")
+                        "watchdog_protocol = '3.2': is not supported: the watchdog of"
+                                + " Pgpool-II 3.2")
                 .contains("'3' for 3.3 and 3.4");
     }
 
@@ -268,7 +269,7 @@ class LegacySettingsTest {
                                 .startsWith(
                                         "pgpool.conf:13: "
                                                 + key
-                                                + " = '9000': is a name of Pgpool-II 3.2"));
+                                                + " = '9000': is a parameter of Pgpool-II 3.2"));
     }
 
     @Test
@@ -276,7 +277,8 @@ class LegacySettingsTest {
         Path file = ConfFiles.write(directory, "old.conf", "wd_hostname = 'a'\nwd_port = 9000\n");
 
         assertThat(WatchdogSettings.load(List.of(file), OptionalInt.of(0)).toString())
-                .contains("is a name of Pgpool-II 3.2 to 4.1", "pgwatchdog convert-config FILE");
+                .contains(
+                        "is a parameter of Pgpool-II 3.2 to 4.1", "pgwatchdog convert-config FILE");
     }
 
     @ParameterizedTest
@@ -287,7 +289,7 @@ class LegacySettingsTest {
                         ConfFiles.load(
                                 directory, ConfFiles.THREE_NODES + key + " = '" + value + "'\n"));
 
-        assertThat(result.warnings().toString()).contains(key, "is not read");
+        assertThat(result.warnings().toString()).contains(key, "is ignored");
     }
 
     @Test

@@ -52,11 +52,11 @@ class ReplicationSettingsTest {
             quoteCharacter = '"',
             textBlock =
                     """
-                    wd_authkey = ''                                | any host could have a standby promoted
-                    bridge_mode = 'off'                            | nobody would notice a failure
+                    wd_authkey = ''                                | any host could request the promotion of a standby
+                    bridge_mode = 'off'                            | no failure would be detected
                     backend_clustering_mode = 'native_replication' | needs backend_clustering_mode
                     backend_flag0 = 'ALWAYS_PRIMARY'               | ALWAYS_PRIMARY in backend_flag0
-                    backend_application_name0 = 'Backend1'         | is the name of another backend
+                    backend_application_name0 = 'Backend1'         | is also the name of another backend
                     replication_user = ''                          | is empty
                     replication_options = 'password=secret'        | no address, user or password
                     replication_options = 'sslmode=require host=x' | no address, user or password

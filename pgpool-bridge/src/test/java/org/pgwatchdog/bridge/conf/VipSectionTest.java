@@ -53,7 +53,7 @@ class VipSectionTest {
                 .containsExactly(
                         "pgpool.conf:13: delegate_ip = 'fd00::50': is an IPv6 address, which '"
                                 + method
-                                + "' cannot lead; valid: an IPv4 address");
+                                + "' does not support; valid: an IPv4 address");
     }
 
     @ParameterizedTest

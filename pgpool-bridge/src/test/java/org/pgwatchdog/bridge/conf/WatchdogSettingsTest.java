@@ -298,19 +298,21 @@ class WatchdogSettingsTest {
                 .containsExactly(
                         "pgpool.conf:13: wd_interval = 'soon': is not valid; valid: a time from 20ms"
                                 + " to 2147483647s, with us, ms, s, min, h or d; without a unit s",
-                        "pgpool.conf:14: unexpected text after the value of this; valid: one value,"
-                                + " in quotes if it has blanks or special characters, then a comment",
+                        "pgpool.conf:14: unexpected text after the value of this; valid:"
+                                + " one value, in quotes if it has spaces or special characters,"
+                                + " optionally followed by a comment",
                         "pgpool.conf:15: vip_mehtod = 'address': is not a parameter; valid:"
                                 + " vip_method",
                         "pgpool.conf:16: wd_priority = '-1': is not valid; valid: a whole number,"
                                 + " at least 0",
                         "pgpool.conf:17: delegate_ip = '10.0.0.300': is not valid; valid: an IPv4 or"
                                 + " IPv6 address, or ''",
-                        "pgpool.conf:19: vip_lease = '60s': is unsafe: vip_lease (60000 ms) < deadtime"
-                                + " (30000 ms) does not hold: another node might take the virtual IP"
-                                + " while the lease lasts; the deadtime is wd_heartbeat_deadtime, or"
-                                + " wd_interval x wd_life_point with wd_lifecheck_method = 'query';"
-                                + " valid: from 200ms to less than 30s, or 0 for none",
+                        "pgpool.conf:19: vip_lease = '60s': is unsafe: vip_lease (60000"
+                                + " ms) must be shorter than the deadtime (30000 ms): otherwise"
+                                + " another node might take the virtual IP while the lease lasts;"
+                                + " the deadtime is wd_heartbeat_deadtime, or wd_interval x"
+                                + " wd_life_point with wd_lifecheck_method = 'query'; valid: from"
+                                + " 200ms to less than 30s, or 0 for none",
                         "vip_interface: is not set, and vip_method has 'address'; valid: a network"
                                 + " device");
     }
@@ -324,7 +326,7 @@ class WatchdogSettingsTest {
                     hostname3 = 'x'                       | pgpool_port3: is not set; valid: a port from 1024 to 65535
                     wd_port3 = 9000                       | hostname3: is not set; valid: a host name or address, at most 253 characters, or ''
                     hostname5 = 'x'                       | hostname3: is not set, but there is a node 5; valid: nodes 0, 1, 2, … without gaps
-                    hostname2 = 'server1'                 | pgpool.conf:13: hostname2 = 'server1': is the same host with the same port as another node; valid: nodes that differ in host or in both ports
+                    hostname2 = 'server1'                 | pgpool.conf:13: hostname2 = 'server1': has the same host and port as another node; valid: nodes that differ in host or in both ports
                     wd_heartbeat_deadtime = 2             | pgpool.conf:13: wd_heartbeat_deadtime = '2s': is not longer than wd_heartbeat_keepalive; valid: several times wd_heartbeat_keepalive
                     vip_method = 'aws_route_table'        | aws_route_table_ids: is not set, and vip_method has 'aws_route_table'; valid: rtb-… ids, or aws_vpc_id for all tables of that VPC
                     vip_method = 'aws_eip'                | aws_eip_allocation_id: is not set, and vip_method has 'aws_eip'; valid: eipalloc-…
@@ -361,8 +363,8 @@ class WatchdogSettingsTest {
         assertThat(loaded.toString()).doesNotContain("s3cret-key", "hunter2");
         assertThat(ConfFiles.shown(directory, loaded.warnings()))
                 .containsExactly(
-                        "pgpool.conf:13: wd_authkey = 'file:key': the file key can be read by"
-                                + " everybody; valid: mode 0600");
+                        "pgpool.conf:13: wd_authkey = 'file:key': the file key can be"
+                                + " read by all users; valid: mode 0600");
     }
 
     @ParameterizedTest

@@ -159,7 +159,7 @@ final class FailoverExecutorTest {
         run.surveyed("?sp");
         assertThat(run.result()).contains(Backends.book("duu", 2));
         assertThat(run.last(BridgeAction.Ended.class).detail())
-                .contains("backend 2 has received more than backend 1");
+                .contains("backend 2 has received more WAL than backend 1");
     }
 
     @Test

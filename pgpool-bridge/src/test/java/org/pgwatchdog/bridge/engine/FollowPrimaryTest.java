@@ -220,8 +220,7 @@ final class FollowPrimaryTest {
         assertThat(run.hooks()).endsWith(follow(2));
         assertThat(run.told())
                 .anySatisfy(line ->
-                        assertThat(line)
-                                .contains("backend 2 does not wait until the local pgpool"));
+                        assertThat(line).contains("backend 2 starts although the local Pgpool-II"));
     }
 
     /// Pgpool-II's example stops the standby and deletes its data before it finds out that there is nothing to copy.
@@ -233,7 +232,7 @@ final class FollowPrimaryTest {
         run.following(Following.UNKNOWN, Following.UNKNOWN, Following.STANDBY, Following.STANDBY);
         run.surveyed("?pss");
         assertThat(run.hooks()).hasSize(1);
-        assertThat(run.told()).anyMatch(text -> text.contains("does not answer as one"));
+        assertThat(run.told()).anyMatch(text -> text.contains("does not answer as a primary"));
 
         run.pass(EngineLimits.RETRY);
         assertThat(run.last(BridgeAction.Report.class).statuses())

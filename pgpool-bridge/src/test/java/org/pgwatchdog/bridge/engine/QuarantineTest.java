@@ -320,7 +320,8 @@ final class QuarantineTest {
 
         assertThat(run.wanted()).isEmpty();
         assertThat(run.quarantined()).containsExactly(0, 1, 2);
-        assertThat(run.told()).anyMatch(text -> text.contains("no other backend answers"));
+        assertThat(run.told())
+                .anyMatch(text -> text.contains("this node cannot reach any other backend"));
     }
 
     @Test

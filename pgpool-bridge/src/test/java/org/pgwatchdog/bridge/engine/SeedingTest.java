@@ -45,7 +45,7 @@ final class SeedingTest {
 
         assertThat(run.last(BridgeAction.Report.class).statuses())
                 .isEqualTo(Backends.book("www", BackendStatuses.PRIMARY_UNDETERMINED));
-        assertThat(run.told()).anyMatch(text -> text.contains("taking all for attached"));
+        assertThat(run.told()).anyMatch(text -> text.contains("taking all of them to be attached"));
     }
 
     @Test

@@ -173,7 +173,7 @@ final class WaitingCallersTest {
         run.probed(false);
         run.seen("aaa", 0);
 
-        assertThat(answer().text()).isEqualTo("taken back");
+        assertThat(answer().text()).isEqualTo("the request was withdrawn");
     }
 
     @Test
@@ -339,7 +339,7 @@ final class WaitingCallersTest {
         run.pass(EngineLimits.HOOK_DELAY.minusMillis(1));
         lost(1, 1);
 
-        assertThat(answer().text()).contains("pgwatchdog ordered this");
+        assertThat(answer().text()).contains("pgwatchdog requested this");
         assertThat(run.wanted()).isEmpty();
         assertThat(run.all(BridgeAction.Probe.class)).isEmpty();
     }

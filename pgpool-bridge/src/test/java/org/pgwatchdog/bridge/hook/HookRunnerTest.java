@@ -113,7 +113,7 @@ class HookRunnerTest {
                         SOON);
 
         assertThat(outcome).isEqualTo(new HookOutcome.TimedOut(SOON, List.of()));
-        assertThat(outcome.text()).contains("did not end within 500 ms");
+        assertThat(outcome.text()).contains("did not finish within 500 ms");
         assertThat(logged).hasSize(1);
         List<Long> all = Files.readAllLines(pids).stream().map(Long::valueOf).toList();
         assertThat(all).hasSize(2);

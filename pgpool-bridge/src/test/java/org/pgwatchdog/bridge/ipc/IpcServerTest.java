@@ -249,7 +249,7 @@ class IpcServerTest {
 
         assertThatThrownBy(second::start)
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining(socket + " is served by another watchdog")
+                .hasMessageContaining(socket + " is in use by another watchdog")
                 .hasMessageContaining("use_watchdog = off");
         second.close();
         assertThat(ask('v', "{\"VarName\":\"WDState\"}"))
@@ -266,7 +266,8 @@ class IpcServerTest {
 
         socket = directory.resolve("absent/.s.PGPOOLWD_CMD.9000");
         assertThatThrownBy(() -> start(WatchdogKey.NONE))
-                .hasMessageContaining("wd_ipc_socket_dir " + directory + "/absent is no directory");
+                .hasMessageContaining(
+                        "wd_ipc_socket_dir " + directory + "/absent is not a directory");
 
         socket = directory.resolve("x".repeat(120));
         assertThatThrownBy(() -> start(WatchdogKey.NONE)).hasMessageContaining("at most 107");

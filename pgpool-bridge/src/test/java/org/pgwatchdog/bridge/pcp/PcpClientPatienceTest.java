@@ -46,7 +46,7 @@ class PcpClientPatienceTest extends PcpClientScene {
         PcpClient hurried = client(thinking, SHORT);
         timesOut(
                 () -> hurried.detach(1, true),
-                "waiting for the graceful detaching of node 1 from 127.0.0.1:" + thinking.port());
+                "waiting for the graceful detachment of node 1 from 127.0.0.1:" + thinking.port());
         await().untilAsserted(() -> assertThat(thinking.heard.toString()).isEqualTo("MRd."));
     }
 
@@ -111,7 +111,7 @@ class PcpClientPatienceTest extends PcpClientScene {
         PcpOutcome<?> outcome = call.run();
         Duration took = Duration.ofNanos(System.nanoTime() - start);
         assertThat(outcome).isInstanceOf(PcpOutcome.TimedOut.class);
-        assertThat(outcome.line()).startsWith("gave up after 400 ms: " + what);
+        assertThat(outcome.line()).startsWith("timed out after 400 ms: " + what);
         assertThat(took).isBetween(SHORT, SHORT.plus(SLACK));
     }
 

@@ -48,7 +48,7 @@ class PcpClientTest extends PcpClientScene {
         assertThat(target).hasToString(directory + "/.s.PGSQL.9898");
         PcpTarget absent = new PcpTarget(directory.toString(), 9899, "watch");
         assertThat(new PcpClient(absent, new PcpPassfile(passfile), LONG).nodeCount().line())
-                .startsWith("no PCP on " + directory + "/.s.PGSQL.9899 (")
+                .startsWith("could not connect to PCP on " + directory + "/.s.PGSQL.9899 (")
                 .contains("pcp_socket_dir");
     }
 
@@ -60,7 +60,8 @@ class PcpClientTest extends PcpClientScene {
 
         assertThat(outcome).isInstanceOf(PcpOutcome.Unreachable.class);
         assertThat(outcome.line())
-                .startsWith("no PCP on 127.0.0.1:" + port + " (Connection refused)")
+                .startsWith(
+                        "could not connect to PCP on 127.0.0.1:" + port + " (Connection refused)")
                 .contains("pcp_port");
     }
 
@@ -86,7 +87,7 @@ class PcpClientTest extends PcpClientScene {
                                 + " closed the connection while waiting for the node count from"
                                 + " 127.0.0.1:"
                                 + dying.port()
-                                + "; pgpool may be stopping or restarting");
+                                + "; Pgpool-II may be stopping or restarting");
     }
 
     @Test
@@ -136,7 +137,7 @@ class PcpClientTest extends PcpClientScene {
 
         assertThat(outcome).isInstanceOf(PcpOutcome.Broken.class);
         assertThat(outcome.line())
-                .startsWith("127.0.0.1:" + http.port() + " does not speak PCP")
+                .startsWith("127.0.0.1:" + http.port() + " does not use the PCP")
                 .contains("has the length");
     }
 
@@ -159,11 +160,11 @@ class PcpClientTest extends PcpClientScene {
         assertThat(outcome).isInstanceOf(PcpOutcome.Denied.class);
         assertThat(outcome.line())
                 .isEqualTo(
-                        "pgpool on 127.0.0.1:"
+                        "Pgpool-II on 127.0.0.1:"
                                 + strict.port()
-                                + " did not let PCP user \"watch\" in (authentication failed for user"
-                                + " \"watch\": no match); compare its line in pgpool's pcp.conf with"
-                                + " the password file "
+                                + " rejected the login of PCP user \"watch\" (authentication"
+                                + " failed for user \"watch\": no match); compare the user's line"
+                                + " in pcp.conf with the password file "
                                 + passfile)
                 .doesNotContain("geheim");
     }
@@ -198,7 +199,7 @@ class PcpClientTest extends PcpClientScene {
                     .isEqualTo(
                             "there is no node "
                                     + id
-                                    + " to attach: pgpool on 127.0.0.1:"
+                                    + " to attach: Pgpool-II on 127.0.0.1:"
                                     + pgpool.port()
                                     + " has 2 nodes");
             // Before the next connection begins, which the pool hears beside this one's end.

@@ -82,7 +82,7 @@ class PcpPassfileTest {
                 .hasMessage(
                         "the password file "
                                 + passfile.file()
-                                + " is open to group or others, so it is not used; run chmod 600 "
+                                + " has group or world access, so it is not used; run chmod 600 "
                                 + passfile.file());
     }
 

@@ -86,7 +86,7 @@ class PcpServerTest extends PcpServerScene {
                 .isEqualTo(
                         new PcpOutcome.Refused<PcpAccepted>(
                                 "not supported by pgwatchdog",
-                                "use the local pgpool's PCP for this command"));
+                                "use the PCP port of the local Pgpool-II for this command"));
         try (RawPcp raw = in(server)) {
             for (char type : "NPHBOTtZVGAF".toCharArray()) {
                 assertThat(raw.send(type, "x").read())

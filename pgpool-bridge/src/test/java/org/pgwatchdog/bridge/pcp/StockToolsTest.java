@@ -157,8 +157,8 @@ class StockToolsTest {
                 .isEqualTo("ERROR:  missing quorum\nDETAIL:  1 of 3 nodes is alive\n\n");
         assertThat(tool(0, "pcp_proc_count"))
                 .isEqualTo(
-                        "ERROR:  not supported by pgwatchdog\n"
-                                + "DETAIL:  use the local pgpool's PCP for this command\n\n");
+                        "ERROR:  not supported by pgwatchdog\nDETAIL:  use the PCP port"
+                                + " of the local Pgpool-II for this command\n\n");
     }
 
     @Test

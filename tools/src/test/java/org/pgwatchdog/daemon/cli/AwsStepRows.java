@@ -86,7 +86,7 @@ final class AwsStepRows {
                         AwsStepRows::eipIsOurs,
                         "eip disassociate --allocation " + EIP,
                         0,
-                        "is not associated with this node any more"),
+                        "is no longer associated with this node"),
                 new Row(
                         AwsStepRows::eipIsStolen,
                         "eip disassociate --allocation " + EIP,
@@ -97,20 +97,20 @@ final class AwsStepRows {
                         "eip check --allocation " + EIP + " --private-ip 10.0.1.11",
                         0,
                         "is associated with " + ENI),
-                new Row("dns upsert " + RECORD, 0, "db.example.internal. says 10.0.1.11"),
+                new Row("dns upsert " + RECORD, 0, "db.example.internal. points to 10.0.1.11"),
                 new Row(
                         "dns upsert " + RECORD + " --address 10.0.1.77 --ttl 5 --wait 30",
                         0,
-                        "says 10.0.1.77 everywhere"),
+                        "points to 10.0.1.77 on all Route 53 name servers"),
                 new Row("dns delete " + RECORD, 0, "db.example.internal. is deleted"),
                 new Row(
                         "dns delete " + RECORD + " --address 10.0.1.12",
                         0,
-                        "does not say 10.0.1.12 any more"),
+                        "no longer points to 10.0.1.12"),
                 new Row(
                         "dns check " + RECORD + " --resolver ${right}",
                         0,
-                        "says 10.0.1.11 and is resolved to it"),
+                        "points to 10.0.1.11 and is resolved to it"),
                 new Row("az check", 0, "ap-northeast-1a (apne1-az"),
                 new Row("az check --az ap-northeast-1a --region ap-northeast-1", 0, "available"),
                 new Row(
@@ -243,7 +243,7 @@ final class AwsStepRows {
                         hangs("route53:ListResourceRecordSets"),
                         "dns check " + RECORD + " --address 10.0.1.11" + QUICK,
                         6,
-                        "raise aws_api_timeout"),
+                        "increase aws_api_timeout"),
                 new Row(
                         hangs("imds:PutToken"),
                         "az check" + QUICK,
@@ -275,7 +275,7 @@ final class AwsStepRows {
                 new Row(
                         "route check " + ONE_TABLE,
                         8,
-                        "The routing for the VIP in " + TABLE + " was changed: it leads to eni-"),
+                        "The routing for the VIP in " + TABLE + " was changed: it points to eni-"),
                 new Row(
                         c -> {
                             c.lead(TABLE, ENI);

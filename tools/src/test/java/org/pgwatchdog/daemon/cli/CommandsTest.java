@@ -180,7 +180,7 @@ class CommandsTest {
                 .as("%s", err)
                 .isZero();
         assertThat(err.toString())
-                .contains("the other drops the virtual IP", "wd_authkey is empty");
+                .contains("the other releases the virtual IP", "wd_authkey is empty");
 
         err.getBuffer().setLength(0);
         Files.writeString(file, pair + "enable_consensus_with_half_votes = on\nwd_authkey = 'k'\n");

@@ -65,7 +65,9 @@ class ConvertConfigCommandTest {
         assertThat(err.toString().lines())
                 .contains(
                         old + ":1: wd_hostname is now hostname0",
-                        old + ":5: debug_level is commented out: log_min_messages says this now")
+                        old
+                                + ":5: debug_level is commented out: log_min_messages has"
+                                + " replaced it")
                 .anyMatch(line ->
                         line.endsWith(
                                 "the nodes are 0 = a, 1 = b; these numbers must be the same on all nodes"))
@@ -114,7 +116,7 @@ class ConvertConfigCommandTest {
         assertThat(execute(old.toString(), "-o", output.toString())).isEqualTo(2);
 
         assertThat(err.toString())
-                .contains(old + ": has no parameter that only Pgpool-II 3.2 to 4.1");
+                .contains(old + ": has no parameter that is specific to Pgpool-II 3.2 to 4.1");
         assertThat(output).doesNotExist();
         assertThat(execute(directory.resolve("none").toString())).isEqualTo(2);
         assertThat(execute("--node-id", "7")).isEqualTo(2);

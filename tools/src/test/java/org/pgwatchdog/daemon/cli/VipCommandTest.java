@@ -46,7 +46,7 @@ class VipCommandTest {
         StandInCommands.Result before = vip("status", file);
         assertThat(before.code()).as(before.toString()).isZero();
         assertThat(before.out())
-                .isEqualTo("203.0.113.10 (" + EIP + ") is associated with nobody\n");
+                .isEqualTo("203.0.113.10 (" + EIP + ") is associated with no interface\n");
         StandInCommands.Result up = vip("up", file);
         assertThat(up.code()).as(up.toString()).isZero();
         assertThat(vip("status", file).out()).contains("is associated with " + ENI);
@@ -63,8 +63,9 @@ class VipCommandTest {
                                 + ZONE
                                 + "'\naws_route53_record = 'vip.example.internal.'\n");
         assertThat(vip("status", file).out()).contains("vip.example.internal. does not exist");
-        assertThat(vip("up", file).out()).contains("vip.example.internal. says 10.0.1.11");
-        assertThat(vip("status", file).out()).isEqualTo("vip.example.internal. says 10.0.1.11\n");
+        assertThat(vip("up", file).out()).contains("vip.example.internal. points to 10.0.1.11");
+        assertThat(vip("status", file).out())
+                .isEqualTo("vip.example.internal. points to 10.0.1.11\n");
     }
 
     @Test
@@ -83,12 +84,12 @@ class VipCommandTest {
                 .containsExactly(
                         "20.0.0.50 is not on this host",
                         TABLE + " 20.0.0.50/32 -> " + OTHER_ENI + " of i-00000000000000002",
-                        "203.0.113.10 (" + EIP + ") is associated with nobody");
+                        "203.0.113.10 (" + EIP + ") is associated with no interface");
         commands.aws.denials().deny(FaultMatch.action("ec2:DescribeRouteTables"));
         StandInCommands.Result denied = vip("status", file);
         assertThat(denied.code()).isEqualTo(5);
         assertThat(denied.err()).contains("allow ec2:DescribeRouteTables");
-        assertThat(denied.out()).contains("is associated with nobody");
+        assertThat(denied.out()).contains("is associated with no interface");
     }
 
     @Test

@@ -300,7 +300,7 @@ class DoctorTest {
                     .satisfies(found -> {
                         assertThat(found.check()).isEqualTo("aws-source-dest-check");
                         assertThat(found.code()).hasValue(11);
-                        assertThat(found.text()).contains(other + " drops answers from the VIP");
+                        assertThat(found.text()).contains(other + " drops replies from the VIP");
                     });
             assertThat(node.bad(node.examine(true))).isEmpty();
             assertThat(node.aws.world().interfaces().get(other).sourceDestCheck()).isFalse();

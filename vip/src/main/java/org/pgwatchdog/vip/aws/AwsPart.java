@@ -75,7 +75,8 @@ abstract class AwsPart {
         }
         ApiFault fault = failure.get();
         if (fault.outcomeUnknown()) {
-            return new Mended.Written(detail + ", though nobody knows: " + fault.text(), count);
+            return new Mended.Written(
+                    detail + ", but the result is unknown: " + fault.text(), count);
         }
         return fault.is(FaultKind.WITHHELD)
                 ? new Mended.Withheld()

@@ -194,7 +194,7 @@ public final class AwsSteps implements AutoCloseable {
                     new AwsProblem(
                             Code.CALL_FAILED,
                             "the availability zone of this node is not known",
-                            "name one"));
+                            "specify a zone"));
         }
         AwsCalls aws = scene.aws();
         return StepReport.after(

@@ -265,7 +265,7 @@ public final class AwsVirtualIp implements VirtualIp {
         List<String> left =
                 switch (ready(deadline)) {
                     case ApiResult.Failed<AwsNode>(var fault) ->
-                            List.of("nothing told to AWS: " + AwsProblem.of(fault).text());
+                            List.of("nothing was released in AWS: " + AwsProblem.of(fault).text());
                     case ApiResult.Done<AwsNode>(var node) ->
                             node.eachPart(part -> released(part, node.place(), deadline));
                 };
@@ -279,7 +279,7 @@ public final class AwsVirtualIp implements VirtualIp {
         PartOutcome outcome = part.release(place, deadline);
         for (AwsProblem problem : outcome.problems()) {
             LOG.warn(
-                    "{}: not released, the next leader takes it over: {}",
+                    "{}: not released, the next leader will take it over: {}",
                     part.method(),
                     problem.text());
         }
@@ -322,7 +322,8 @@ public final class AwsVirtualIp implements VirtualIp {
                 return first;
             }
             LOG.info(
-                    "this node's place in AWS: region={} from={} zone={} instance={} interface={} vpc={}",
+                    "this node's location in AWS: region={} from={} zone={} instance={}"
+                            + " interface={} vpc={}",
                     place.region(),
                     place.regionOrigin(),
                     place.zone(),

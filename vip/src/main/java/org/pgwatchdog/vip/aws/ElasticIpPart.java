@@ -82,7 +82,7 @@ final class ElasticIpPart extends AwsPart {
             return PartOutcome.failed(AwsProblem.of(fault));
         }
         ownAssociation = "";
-        return PartOutcome.done(eip.id() + " is not associated with this node any more");
+        return PartOutcome.done(eip.id() + " is no longer associated with this node");
     }
 
     /// Whether the association has already ended, because a successor took the address.
@@ -102,14 +102,17 @@ final class ElasticIpPart extends AwsPart {
         boolean otherAddress = now.interfaceId().equals(here.interfaceId());
         String instead =
                 now.free()
-                        ? now.publicIp() + " is associated with nothing"
+                        ? now.publicIp() + " is not associated with any interface"
                         : now.publicIp()
                                 + " is associated with "
                                 + now.interfaceId()
-                                + (otherAddress ? ", but stands for " + now.privateIp() : "");
+                                + (otherAddress
+                                        ? ", but with its private address " + now.privateIp()
+                                        : "");
         return eip.missing(
                         instead,
-                        "find out who changed it: another cluster with the same EIP, or a script")
+                        "find out what changed it: another cluster with the same EIP, or a"
+                                + " script")
                 .away(
                         MONITOR,
                         now.free() ? "nothing" : now.interfaceId(),

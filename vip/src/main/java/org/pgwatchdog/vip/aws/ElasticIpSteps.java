@@ -49,7 +49,8 @@ final class ElasticIpSteps {
     private AwsProblem lost(ElasticAddress now) {
         if (now.free()) {
             return eip.missing(
-                    "it is associated with nobody", "associate it: pgwatchdog eip associate");
+                    "it is not associated with any interface",
+                    "associate it: pgwatchdog eip associate");
         }
         String wanted =
                 scene.here().interfaceId()

@@ -50,7 +50,7 @@ public record Eni(String id) {
     /// The problem of the check on another interface, through which answers leave: AWS checks their source, too.
     public AwsProblem dropsAnswers(String otherRemedy) {
         return check(
-                "answers from the VIP, which leave this host by its default route", otherRemedy);
+                "replies from the VIP, which leave this host by its default route", otherRemedy);
     }
 
     private AwsProblem check(String dropped, String otherRemedy) {

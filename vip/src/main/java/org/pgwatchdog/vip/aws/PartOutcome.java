@@ -12,7 +12,7 @@ import org.pgwatchdog.vip.aws.api.ApiResult;
 /// @param problems what is wrong
 record PartOutcome(boolean reached, String evidence, List<AwsProblem> problems) {
     private static final String OVERTURNED =
-            "AWS took the change, and somebody else has changed it since";
+            "AWS accepted the change, but another client has overwritten it since";
 
     PartOutcome {
         problems = List.copyOf(problems);

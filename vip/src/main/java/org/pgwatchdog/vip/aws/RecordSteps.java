@@ -53,7 +53,7 @@ final class RecordSteps {
     private StepReport spread(String change, Duration wait) {
         var end = new Deadline(scene.deadline().pace(), wait);
         if (hosted.awaitSync(scene.caller(), change, end, AwsLimits.IN_SYNC_PAUSE_MAX)) {
-            return StepReport.done(entry(value, " everywhere"));
+            return StepReport.done(entry(value, " on all Route 53 name servers"));
         }
         return new StepReport(
                 List.of(entry(value, "")),
@@ -65,8 +65,8 @@ final class RecordSteps {
                                         + ": still PENDING after "
                                         + wait.toSeconds()
                                         + " s",
-                                "the change is accepted and mostly arrives within 60 s: wait"
-                                        + " longer")));
+                                "the change was accepted and usually propagates within 60"
+                                        + " s: wait longer")));
     }
 
     StepReport delete() {
@@ -124,14 +124,14 @@ final class RecordSteps {
     private AwsProblem otherValue(DnsRecord found) {
         return new AwsProblem(
                 Code.CHANGED,
-                "IP address different from the setting is registered in the resource record set in"
-                        + " Amazon Route 53: "
+                "IP address different from the setting is registered in the resource"
+                        + " record set in Amazon Route 53: "
                         + settings.record()
-                        + " says "
+                        + " points to "
                         + found.text()
                         + ", not "
                         + value,
-                "find out who else sets it: another cluster, or a script");
+                "find out what else sets it: another cluster, or a script");
     }
 
     private AwsProblem unresolved(String why) {
@@ -151,11 +151,12 @@ final class RecordSteps {
                         + String.join(", ", found)
                         + ", not "
                         + value,
-                "wait for the TTL of the old record; else check the hosts file and the resolver");
+                "wait for the TTL of the old record; otherwise check the hosts file and"
+                        + " the resolver");
     }
 
     private static StepReport valueUnknown() {
-        return StepReport.failed(HostedRecord.noValue("name an address"));
+        return StepReport.failed(HostedRecord.noValue("specify an address"));
     }
 
     private ApiResult<Optional<DnsRecord>> read() {
@@ -163,7 +164,7 @@ final class RecordSteps {
     }
 
     private Entry entry(String says, String note) {
-        String state = says.isEmpty() ? " does not exist" : " says " + says + note;
+        String state = says.isEmpty() ? " does not exist" : " points to " + says + note;
         return described(settings.record() + state, says);
     }
 

@@ -15,21 +15,23 @@ final class Remedies {
                             ? "correct the record's name or the zone's id"
                             : isOtherSet(fault.message())
                                     ? "delete the other record sets of that name, or choose another name"
-                                    : "somebody else changes it at the same time: find out who";
+                                    : "another client is changing it at the same time: find out which";
             case NOT_FOUND -> "check the id in the configuration, and the region";
             case TAKEN ->
                     fault.call().equals("AssociateAddress")
-                            ? "if a NAT gateway or load balancer has this Elastic IP, it cannot be"
-                                    + " moved: free it there, or choose another"
-                            : "find out who has it, and whether another cluster uses the same address";
+                            ? "if a NAT gateway or load balancer has this Elastic IP, it"
+                                    + " cannot be moved: disassociate it there, or choose another"
+                            : "find out which resource has it, and whether another cluster"
+                                    + " uses the same address";
             case THROTTLED ->
-                    "this account makes too many calls in this region: find out who, or ask AWS for"
-                            + " a higher limit";
-            case BUSY -> "AWS has a fault of its own: see the AWS health dashboard";
+                    "this account makes too many calls in this region: find out which"
+                            + " client makes them, or ask AWS for a higher limit";
+            case BUSY -> "AWS reports an internal error: see the AWS health dashboard";
             case DENIED ->
                     fault.call().equals("AssumeRole")
-                            ? "allow sts:AssumeRole in the IAM policy of this node's role, and name that role in"
-                                    + " the trust policy of the other one"
+                            ? "allow sts:AssumeRole in the IAM policy of this node's role,"
+                                    + " and name that role in the trust policy of the role to be"
+                                    + " assumed"
                             : "allow "
                                     + action(fault.call())
                                     + " in the IAM policy of this node's role";
@@ -37,7 +39,7 @@ final class Remedies {
                     "check the instance profile or the keys, and this host's clock; temporary"
                             + " credentials may have expired";
             case NO_CREDENTIALS ->
-                    "attach an instance profile, or give keys in the environment or ~/.aws";
+                    "attach an instance profile, or provide keys in the environment or ~/.aws";
             case CLOCK ->
                     "set this host's clock if it differs from AWS's by minutes; if not, the temporary"
                             + " credentials have expired: check the instance profile";
@@ -48,17 +50,18 @@ final class Remedies {
                             ? "check that the instance metadata service is enabled, and in a container"
                                     + " that its hop limit is at least 2"
                             : "check the route to the endpoint (NAT, VPC endpoint, proxy),"
-                                    + " or raise aws_api_timeout";
+                                    + " or increase aws_api_timeout";
             case INVALID ->
                     fault.call().equals("DescribeAvailabilityZones")
-                            ? "name a zone of this region, such as us-east-1a or use1-az1"
+                            ? "specify a zone of this region, such as us-east-1a or use1-az1"
                             : isEndpointOfTheSdk(fault.message())
-                                    ? "leave out aws_endpoint_url_…, or switch off what names an endpoint"
-                                            + " otherwise: use_fips_endpoint, use_dualstack_endpoint in ~/.aws,"
+                                    ? "remove aws_endpoint_url_…, or turn off the other"
+                                            + " settings that select an endpoint: use_fips_endpoint,"
+                                            + " use_dualstack_endpoint in ~/.aws,"
                                             + " AWS_USE_FIPS_ENDPOINT, AWS_USE_DUALSTACK_ENDPOINT"
                                     : "check the configuration";
             case DRY_RUN_PASSED -> "";
-            case WITHHELD -> "nothing: the new leader does it";
+            case WITHHELD -> "no action is needed: the new leader makes the change";
         };
     }
 

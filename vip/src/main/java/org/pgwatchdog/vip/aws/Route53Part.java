@@ -63,8 +63,8 @@ final class Route53Part extends AwsPart {
                         PartOutcome.done(
                                 says(value)
                                         + (inSync(id, deadline)
-                                                ? " everywhere"
-                                                : ", still spreading")));
+                                                ? " on all Route 53 name servers"
+                                                : ", still propagating")));
     }
 
     /// Sets the record to this address.
@@ -119,7 +119,7 @@ final class Route53Part extends AwsPart {
                 .filter(alias -> !alias.isEmpty())
                 .ifPresent(alias ->
                         LOG.warn(
-                                "{} was an alias of {}, and gets the address of the leader",
+                                "{} was an alias of {}, and is set to the address of the leader",
                                 settings.record(),
                                 alias));
         return now.map(wanted::inPlaceOf).orElse(wanted);
@@ -127,7 +127,7 @@ final class Route53Part extends AwsPart {
 
     private ApiResult<String> swap(
             DnsRecord wanted, Deadline deadline, WritePermit permit, Changes noted) {
-        ApiResult<String> last = ApiResult.failed(outdated("no try"));
+        ApiResult<String> last = ApiResult.failed(outdated("not attempted"));
         long serial = Math.abs(deadline.pace().nanos() % 1_000_000_000_000L);
         var mine = new OwnerText(permit.term(), settings.owner(), serial);
         for (int round = 0; round < AwsLimits.SWAP_ROUNDS_MAX; round++) {
@@ -144,7 +144,8 @@ final class Route53Part extends AwsPart {
                     return ApiResult.failed(outdated(owner.get().text()));
                 }
                 LOG.warn(
-                        "{} was set by another cluster, which is taken for a former one: {}",
+                        "{} was set by another cluster, which is assumed to be no longer"
+                                + " running: {}",
                         settings.record(),
                         owner.get().text());
             }
@@ -181,7 +182,7 @@ final class Route53Part extends AwsPart {
                 FaultKind.WITHHELD,
                 "ChangeResourceRecordSets",
                 settings.record().text(),
-                "a later term has set it: "
+                "a leader of a later term has set it: "
                         + owner
                         + "; if there is no such leader, this node tries again");
     }
@@ -220,7 +221,7 @@ final class Route53Part extends AwsPart {
     /// Deletes the record if it has this node's address, and the text record if that names this node.
     private PartOutcome delete(Pair now, String value, Deadline deadline) {
         if (now.record().filter(record -> record.says(value)).isEmpty()) {
-            return PartOutcome.done(settings.record() + " does not say " + value + " any more");
+            return PartOutcome.done(settings.record() + " no longer points to " + value);
         }
         var batch = new ArrayList<RecordChange>();
         batch.add(new RecordChange(Action.DELETE, now.record().get()));
@@ -272,7 +273,7 @@ final class Route53Part extends AwsPart {
                             Code.MISPLACED,
                             "The resource record set in Amazon Route 53 does not exist: "
                                     + settings.record(),
-                            "find out who deleted it")
+                            "find out what deleted it")
                     .away(MONITOR, "no record", true, "");
         }
         if (record.get().says(value)) {
@@ -283,8 +284,8 @@ final class Route53Part extends AwsPart {
                         Code.CHANGED,
                         "IP address different from the setting is registered in Amazon Route 53: "
                                 + says(other),
-                        "find out who changed it: another cluster with the same record, or a"
-                                + " script")
+                        "find out what changed it: another cluster with the same record,"
+                                + " or a script")
                 .away(MONITOR, other, false, "");
     }
 
@@ -317,7 +318,7 @@ final class Route53Part extends AwsPart {
     }
 
     private String says(String value) {
-        return settings.record() + " says " + value;
+        return settings.record() + " points to " + value;
     }
 
     private ApiResult<Pair> read(RecordType type, Deadline deadline) {

@@ -130,7 +130,7 @@ final class RouteSteps {
 
     private StepReport deleted(RouteTable table) {
         if (!routes.names(table, scene.here().interfaceId())) {
-            return StepReport.done(entry(table, " (left alone)").with("deleted", false));
+            return StepReport.done(entry(table, " (left unchanged)").with("deleted", false));
         }
         return routes.release(scene.aws(), table.id())
                 .map(StepReport::failed)

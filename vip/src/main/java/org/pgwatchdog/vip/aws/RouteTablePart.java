@@ -159,8 +159,8 @@ final class RouteTablePart extends AwsPart {
                         : set
                                 + (set == outcomes.size() ? "" : " of " + outcomes.size())
                                 + (outcomes.size() == 1
-                                        ? " route table leads to "
-                                        : " route tables lead to ")
+                                        ? " route table points to "
+                                        : " route tables point to ")
                                 + here.interfaceId()
                                 + (proven == set ? "" : " (" + (set - proven) + " not read back)");
         return new PartOutcome(set > 0, evidence, problems);
@@ -181,7 +181,7 @@ final class RouteTablePart extends AwsPart {
                         .map(RouteTable::id)
                         .toList();
         if (ours.isEmpty()) {
-            return PartOutcome.done("no route leads here any more");
+            return PartOutcome.done("no route points to this node any more");
         }
         List<Optional<AwsProblem>> results =
                 Task.each(
@@ -192,7 +192,7 @@ final class RouteTablePart extends AwsPart {
         List<AwsProblem> problems = results.stream().flatMap(Optional::stream).toList();
         return new PartOutcome(
                 problems.isEmpty(),
-                ours.size() - problems.size() + " of our routes deleted",
+                ours.size() - problems.size() + " of this node's routes deleted",
                 problems);
     }
 

@@ -85,7 +85,7 @@ public record RouteTables(RouteTableSettings settings, InetAddress vip) {
         return new AwsProblem(
                 Code.MISPLACED,
                 "no route table: " + query(ownVpc).text(),
-                "create a route to " + cidr() + " in each table that shall lead to the VIP");
+                "create a route to " + cidr() + " in each table that should route the VIP");
     }
 
     public AwsProblem noRoute(String table) {
@@ -102,7 +102,7 @@ public record RouteTables(RouteTableSettings settings, InetAddress vip) {
     static AwsProblem changed(String table, String target, String who) {
         return new AwsProblem(
                 Code.CHANGED,
-                "The routing for the VIP in " + table + " was changed: it leads to " + target,
+                "The routing for the VIP in " + table + " was changed: it points to " + target,
                 target.endsWith("(blackhole)")
                         ? "check that the interface is attached to a running instance"
                         : "find out " + who + ": another cluster with the same VIP, or a script");

@@ -73,7 +73,7 @@ final class RouteWatch {
 
     private Sighting sighting(String table, Optional<RouteTable.Route> route, Place here) {
         if (route.filter(each -> each.leadsTo(here.interfaceId())).isPresent()) {
-            return new Sighting.Here(monitor(table), table + " leads to " + here.interfaceId());
+            return new Sighting.Here(monitor(table), table + " points to " + here.interfaceId());
         }
         if (route.isEmpty() && !mayCreate(table)) {
             return routes.noRoute(table).away(monitor(table), "no route at all", true, "");
@@ -82,7 +82,7 @@ final class RouteWatch {
         String target = route.map(RouteTable.Route::target).orElse("no route at all");
         String instance = route.map(RouteTable.Route::instanceId).orElse("");
         return RouteTables.changed(
-                        table, target + (blackhole ? " (blackhole)" : ""), "who changed it")
+                        table, target + (blackhole ? " (blackhole)" : ""), "what changed it")
                 .away(
                         monitor(table),
                         blackhole ? "blackhole " + target : target,
@@ -104,7 +104,7 @@ final class RouteWatch {
         return switch (outcome.state()) {
             case ACCEPTED, PROVEN, OVERTURNED, UNKNOWN ->
                     new Mended.Written(
-                            table + " leads to " + here.interfaceId(),
+                            table + " points to " + here.interfaceId(),
                             Math.max(1, made.of(monitor(table))));
             case REFUSED ->
                     permit.getAsBoolean()

@@ -109,7 +109,8 @@ final class SecondaryAddressPart extends AwsPart {
         Optional<NetworkInterface> holder = asked.answer().orElse(Optional.empty());
         boolean nowhere = holder.isEmpty() && asked.failure().isEmpty();
         String target =
-                holder.map(NetworkInterface::id).orElse(nowhere ? "nothing" : "something unknown");
+                holder.map(NetworkInterface::id)
+                        .orElse(nowhere ? "nothing" : "an unknown interface");
         var problem =
                 new AwsProblem(
                         nowhere ? Code.MISPLACED : Code.CHANGED,
@@ -119,7 +120,8 @@ final class SecondaryAddressPart extends AwsPart {
                                 + here.interfaceId()
                                 + ": it is assigned to "
                                 + target,
-                        "find out who changed it: another cluster with the same VIP, or a script");
+                        "find out what changed it: another cluster with the same VIP, or a"
+                                + " script");
         return problem.away(
                 MONITOR, target, nowhere, holder.map(NetworkInterface::owner).orElse(""));
     }

@@ -118,6 +118,6 @@ final class SlowApiPoller {
                             case Sighting.Away away -> away.finding().cause();
                             case Sighting.Unclear unclear -> unclear.finding().cause();
                         })
-                .collect(Collectors.joining("; ", "AWS answers late: ", ""));
+                .collect(Collectors.joining("; ", "AWS is responding slowly: ", ""));
     }
 }

@@ -91,7 +91,7 @@ record TableOutcome(
         if (settled() || last.isEmpty()) {
             return this;
         }
-        AwsProblem changed = RouteTables.changed(tableId, last, "who else sets it");
+        AwsProblem changed = RouteTables.changed(tableId, last, "what else sets it");
         return state == State.ACCEPTED && foreign
                 ? new TableOutcome(tableId, State.OVERTURNED, Optional.of(changed), last, true)
                 : refused(tableId, changed);

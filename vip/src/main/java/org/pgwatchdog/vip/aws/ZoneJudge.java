@@ -14,8 +14,8 @@ import org.pgwatchdog.vip.drift.Finding;
 /// never moves the virtual IP.
 public final class ZoneJudge {
     private static final String SEE_DASHBOARD =
-            "see the AWS health dashboard; 'pgwatchdog switchover' takes the virtual IP to a node in"
-                    + " another zone";
+            "see the AWS health dashboard; 'pgwatchdog switchover' moves the virtual IP"
+                    + " to a node in another zone";
 
     private Said said = new Said(Tone.WELL, "");
 
@@ -85,7 +85,7 @@ public final class ZoneJudge {
             case INFORMATION ->
                     tell(
                             new Said(Tone.INFORMATION, messages),
-                            name + " works; AWS informs" + messages);
+                            name + " is working; AWS reports" + messages);
             case IMPAIRED, UNAVAILABLE, CONSTRAINED, UNKNOWN ->
                     tell(
                             new Said(Tone.WARNING, zone.state().word() + messages),

@@ -44,8 +44,8 @@ enum ZoneState {
                                                     + " is "
                                                     + state
                                                     + said,
-                                            "see the AWS health dashboard; lead from another zone"
-                                                    + " until it is over"));
+                                            "see the AWS health dashboard; move the leader to another"
+                                                    + " zone until the problem is resolved"));
                 };
         return new StepReport(List.of(entry), problems, this == DOUBTFUL);
     }

@@ -86,7 +86,7 @@ record DnsQuestion(int id, String name, boolean ipv6) {
                         code == NAME_ERROR ? "no such name" : "response code " + code);
             }
             if ((flags & FLAG_TRUNCATED) != 0) {
-                return new Resolved.Failed("the answer was cut off");
+                return new Resolved.Failed("the answer was truncated");
             }
             for (int i = 0; i < questions; i++) {
                 skipName(in);
@@ -94,7 +94,7 @@ record DnsQuestion(int id, String name, boolean ipv6) {
             }
             return Resolved.of(addresses(in, answers), ipv6);
         } catch (BufferUnderflowException | UnknownHostException e) {
-            throw new IllegalArgumentException("it ends too early", e);
+            throw new IllegalArgumentException("unexpected end of the message", e);
         }
     }
 

@@ -58,7 +58,7 @@ final class MonitorTracker {
                         now,
                         now,
                         Optional.empty(),
-                        "not looked at yet",
+                        "not checked yet",
                         Optional.empty());
     }
 
@@ -138,14 +138,15 @@ final class MonitorTracker {
                         Status.DRIFT,
                         Optional.of(away.finding()),
                         away.finding().cause()
-                                + "; it is repaired once this node has confirmed that it still leads");
+                                + "; it will be repaired once this node has confirmed that"
+                                + " it is still the leader");
                 yield false;
             }
             case Stand.StandingBy _ -> {
                 if (isWrongWithoutLeading(away)) {
                     wrong(now, away, rules, notices);
                 } else {
-                    right(now, "leads to " + away.target(), notices);
+                    right(now, "points to " + away.target(), notices);
                 }
                 yield false;
             }
@@ -171,9 +172,9 @@ final class MonitorTracker {
                 new Finding(
                         8,
                         id.name()
-                                + " leads to this node, which does not hold the VIP: "
+                                + " points to this node, which does not hold the VIP: "
                                 + here.detail(),
-                        "wait for the leader to repair it; if nobody leads, find out why"),
+                        "wait for the leader to repair it; if there is no leader, find out why"),
                 "");
     }
 
@@ -203,12 +204,12 @@ final class MonitorTracker {
 
     private String endOf(Incident open, String detail) {
         if (open.changes == 0) {
-            return id.name() + " is correct again, though not repaired from here: " + detail;
+            return id.name() + " is correct again, although this node did not repair it: " + detail;
         }
         Duration took = open.lastChange.orElse(open.first).minus(open.first);
         return String.format(
                 Locale.ROOT,
-                "%s was repaired within %.1f s of being seen (%d %s): %s",
+                "%s was repaired within %.1f s of being detected (%d %s): %s",
                 id.name(),
                 took.toMillis() / 1e3,
                 open.changes,
@@ -222,7 +223,11 @@ final class MonitorTracker {
         Duration since = wrongSince.orElse(now);
         wrongSince = Optional.of(since);
         if (now.minus(since).compareTo(rules.patience(id.kind())) < 0) {
-            put(now, Status.OK, Optional.empty(), "not for long yet: " + away.finding().cause());
+            put(
+                    now,
+                    Status.OK,
+                    Optional.empty(),
+                    "still within the grace period: " + away.finding().cause());
             return;
         }
         Finding finding = away.finding().asWarning();
@@ -286,14 +291,15 @@ final class MonitorTracker {
                 id,
                 new Finding(
                         seen.code(),
-                        "somebody else sets "
+                        "another client keeps changing "
                                 + id.name()
-                                + " again and again, "
+                                + "; "
                                 + against(away.target())
-                                + " repairs were undone and no more are tried: "
+                                + " repairs were undone and no more are attempted: "
                                 + seen.cause(),
-                        "find out who: another cluster with the same VIP, or a script; then"
-                                + " pgwatchdog reload, or switchover, or vip up"),
+                        "find out what changes it: another cluster with the same VIP, or a"
+                                + " script; then run pgwatchdog reload, pgwatchdog switchover or"
+                                + " pgwatchdog vip up"),
                 away.target(),
                 away.who());
     }

@@ -67,7 +67,7 @@ public final class AddressGuard implements Guard {
             pipe.flush();
             armed = true;
         } catch (IOException e) {
-            LOG.debug("the quick guard is gone", e);
+            LOG.debug("the guard process has exited", e);
             kill();
         }
     }

@@ -69,7 +69,7 @@ public final class ServiceGuard implements Guard {
         try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             channel.connect(UnixDomainSocketAddress.of(socket));
             if (channel.read(ByteBuffer.allocate(READY_MAX)) <= 0) {
-                throw new IOException("it ended at once");
+                throw new IOException("the guard exited immediately");
             }
         }
     }
@@ -116,7 +116,7 @@ public final class ServiceGuard implements Guard {
             try {
                 send(now, state());
             } catch (IOException e) {
-                LOG.debug("the guard has hung up", e);
+                LOG.debug("the guard has closed the connection", e);
                 closeQuietly(now);
             }
         }
@@ -150,7 +150,7 @@ public final class ServiceGuard implements Guard {
                     // The guard sends nothing after `ready`; only its end matters.
                 }
             }
-            complain("it has ended");
+            complain("the guard has exited");
         } catch (IOException e) {
             complain(String.valueOf(e.getMessage()));
         }
@@ -182,9 +182,9 @@ public final class ServiceGuard implements Guard {
         if (!complained && !closed) {
             complained = true;
             LOG.warn(
-                    "no guard of the virtual IP outside of this service, trying again each second:"
-                            + " socket={} error={}; is pgwatchdog-guard.socket started, and may this"
-                            + " user open it?",
+                    "no guard of the virtual IP is running outside of this service,"
+                            + " trying again each second: socket={} error={}; check that"
+                            + " pgwatchdog-guard.socket is started and that this user may open it",
                     socket,
                     why);
         }
@@ -202,7 +202,7 @@ public final class ServiceGuard implements Guard {
             try {
                 channel.close();
             } catch (IOException e) {
-                LOG.debug("hanging up", e);
+                LOG.debug("closing the connection to the guard", e);
             }
         }
     }

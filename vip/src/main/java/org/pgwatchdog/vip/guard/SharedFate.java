@@ -37,10 +37,10 @@ public final class SharedFate {
 
     Optional<String> reason(long pid, long parent) {
         if (isInContainer()) {
-            return Optional.of("this is a container, all of whose processes end together");
+            return Optional.of("this is a container, whose processes are all terminated together");
         }
         if (isService(pid, parent)) {
-            return Optional.of("this is a service of systemd, which may be killed as a whole");
+            return Optional.of("this is a systemd service, which may be killed as a whole");
         }
         return killedGroup()
                 .map(group ->

@@ -18,7 +18,7 @@ public final class LocalDatagram {
     public static void send(String address, String text) throws IOException {
         byte[] name = address.getBytes(StandardCharsets.UTF_8);
         if (name.length == 0 || name.length > PATH_BYTES_MAX) {
-            throw new IOException("'" + address + "' is no address of a local socket");
+            throw new IOException("'" + address + "' is not the address of a Unix-domain socket");
         }
         int fd = Libc.socket(Libc.AF_UNIX, Libc.SOCK_DGRAM, 0);
         try {

@@ -37,9 +37,9 @@ public final class SystemCallException extends IOException {
     private static String name(int errno) {
         return switch (errno) {
             case EPERM -> "operation not permitted (EPERM)";
-            case EAGAIN -> "nothing there yet (EAGAIN)";
+            case EAGAIN -> "resource temporarily unavailable (EAGAIN)";
             case EACCES -> "permission denied (EACCES)";
-            case EEXIST -> "exists already (EEXIST)";
+            case EEXIST -> "already exists (EEXIST)";
             case ENODEV -> "no such device (ENODEV)";
             case EOPNOTSUPP -> "this kernel does not support it (EOPNOTSUPP)";
             case EADDRNOTAVAIL -> "no such address (EADDRNOTAVAIL)";

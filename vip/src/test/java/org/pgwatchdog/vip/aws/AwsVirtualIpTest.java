@@ -104,7 +104,7 @@ class AwsVirtualIpTest {
         AwsVirtualIp vip = vip(false);
         assertThat(vip.acquire(LIMIT))
                 .isEqualTo(
-                        new VipOutcome.Held("20.0.0.50/32 on lo; 1 route table leads to eni-me"));
+                        new VipOutcome.Held("20.0.0.50/32 on lo; 1 route table points to eni-me"));
         assertThat(order).containsExactly("local up, calls before: 0");
         assertThat(vip.isHeld()).isTrue();
     }
@@ -128,7 +128,8 @@ class AwsVirtualIpTest {
                 .extracting(VipOutcome::detail)
                 .asString()
                 .startsWith(
-                        "20.0.0.50/32 on lo; 1 route table leads to eni-me; aws_eip: [5] AssociateAddress");
+                        "20.0.0.50/32 on lo; 1 route table points to eni-me; aws_eip: [5]"
+                                + " AssociateAddress");
     }
 
     @Test

@@ -49,7 +49,7 @@ class DriftAtAwsTest {
                 .startsWith(
                         "[8] The routing for the VIP in "
                                 + TABLE
-                                + " was changed: it leads to "
+                                + " was changed: it points to "
                                 + eni(2)
                                 + " (instance "
                                 + instance(2))
@@ -66,7 +66,7 @@ class DriftAtAwsTest {
         beats.beat().beat();
         assertThat(scene.route(TABLE)).isEqualTo(eni(1));
         assertThat(beats.topics()).containsExactly(Topic.DRIFT, Topic.REPAIRED);
-        assertThat(beats.notices.getFirst().text()).contains("it leads to no route at all");
+        assertThat(beats.notices.getFirst().text()).contains("it points to no route at all");
     }
 
     @Test
@@ -165,7 +165,7 @@ class DriftAtAwsTest {
         assertThat(beats.notices.getFirst().text())
                 .startsWith(
                         "[8] IP address different from the setting is registered in Amazon Route 53:"
-                                + " db.example.internal. says "
+                                + " db.example.internal. points to "
                                 + ip(2)
                                 + " ("
                                 + eni(2)

@@ -63,9 +63,9 @@ class ElasticIpPartTest {
         assertThat(outcome.reached()).isTrue();
         assertThat(outcome.text())
                 .isEqualTo(
-                        "AWS took the change, and somebody else has changed it since, but [8] The EIP"
-                                + " 198.51.100.7 (eipalloc-1) was taken by eni-thief; find out"
-                                + " whether another cluster uses it");
+                        "AWS accepted the change, but another client has overwritten it"
+                                + " since, but [8] The EIP 198.51.100.7 (eipalloc-1) was taken by"
+                                + " eni-thief; find out whether another cluster uses it");
     }
 
     @Test

@@ -45,7 +45,8 @@ class LateAnswersTest {
         assertThat(vip.acquire(ATTEMPT).succeeded()).as("nothing is known yet").isFalse();
         VipOutcome second = vip.acquire(ATTEMPT);
         assertThat(second.succeeded()).as(second.detail()).isTrue();
-        assertThat(second.detail()).contains("AWS answers late", TABLE + " leads to " + eni(1));
+        assertThat(second.detail())
+                .contains("AWS is responding slowly", TABLE + " points to " + eni(1));
         assertThat(scene.route(TABLE)).isEqualTo(eni(1));
         assertThat(lost).as("slow is not lost").hasValue(0);
     }

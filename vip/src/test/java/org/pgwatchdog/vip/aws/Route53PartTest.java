@@ -60,7 +60,7 @@ class Route53PartTest {
     void theRecordIsOverwritten() {
         zone.put(address("10.0.9.9"));
         assertThat(acquire(part(false, false)).evidence())
-                .isEqualTo("db.example.internal. says 10.0.1.5 everywhere");
+                .isEqualTo("db.example.internal. points to 10.0.1.5 on all Route 53 name servers");
         assertThat(zone.get(NAME, RecordType.A)).contains(address("10.0.1.5"));
         assertThat(zone.log).containsExactly("list db.example.internal. A", "change [UPSERT]");
     }
@@ -96,7 +96,7 @@ class Route53PartTest {
                                 .sightings()
                                 .getFirst()
                                 .toString())
-                .contains("says an alias of lb.example.com.");
+                .contains("points to an alias of lb.example.com.");
         assertThat(acquire(part(swap, false)).reached()).isTrue();
         assertThat(zone.get(NAME, RecordType.A)).contains(address("10.0.1.5"));
     }
@@ -116,7 +116,7 @@ class Route53PartTest {
     void theWaitForTheNameServersEndsWithoutAFault() {
         zone.inSync = false;
         long start = pace.nanos();
-        assertThat(acquire(part(false, false)).evidence()).endsWith(", still spreading");
+        assertThat(acquire(part(false, false)).evidence()).endsWith(", still propagating");
         assertThat(pace.since(start)).isLessThanOrEqualTo(AwsLimits.IN_SYNC_WAIT_MAX);
     }
 

@@ -48,7 +48,7 @@ class RouteTablePartTest {
     void eachTableIsReplacedWithOneCallAndReadBackTogether() {
         tables("rtb-1", "rtb-2", "rtb-3");
         PartOutcome outcome = acquire(byIds("rtb-1", "rtb-2", "rtb-3"));
-        assertThat(outcome).isEqualTo(PartOutcome.done("3 route tables lead to eni-me"));
+        assertThat(outcome).isEqualTo(PartOutcome.done("3 route tables point to eni-me"));
         assertThat(ec2.routes.values()).containsOnly("eni-me");
         assertThat(ec2.count("ReplaceRoute")).isEqualTo(3);
         assertThat(ec2.count("DescribeRouteTables")).isEqualTo(1);
@@ -78,7 +78,7 @@ class RouteTablePartTest {
         part.prepare(Here.PLACE, new Deadline(pace, Duration.ofSeconds(5)));
         ec2.log.clear();
         tables("rtb-2");
-        assertThat(acquire(part).evidence()).isEqualTo("2 route tables lead to eni-me");
+        assertThat(acquire(part).evidence()).isEqualTo("2 route tables point to eni-me");
         assertThat(ec2.log.getFirst()).isEqualTo("ReplaceRoute rtb-1");
         assertThat(ec2.routes.values()).containsOnly("eni-me");
     }
@@ -148,7 +148,7 @@ class RouteTablePartTest {
         ec2.fail("ReplaceRoute", "rtb-3", FaultKind.THROTTLED, FaultKind.THROTTLED);
         PartOutcome outcome = acquire(byIds("rtb-1", "rtb-2", "rtb-3"));
         assertThat(outcome.reached()).isTrue();
-        assertThat(outcome.evidence()).isEqualTo("2 of 3 route tables lead to eni-me");
+        assertThat(outcome.evidence()).isEqualTo("2 of 3 route tables point to eni-me");
         assertThat(outcome.problems()).hasSize(1);
         assertThat(outcome.text())
                 .contains("[5] ReplaceRoute rtb-2: DENIED")
@@ -167,7 +167,7 @@ class RouteTablePartTest {
                             ApiFault.local(FaultKind.TIMED_OUT, "ReplaceRoute", "rtb-1", ""));
                 });
         assertThat(acquire(byIds("rtb-1")))
-                .isEqualTo(PartOutcome.done("1 route table leads to eni-me"));
+                .isEqualTo(PartOutcome.done("1 route table points to eni-me"));
     }
 
     @Test
@@ -180,7 +180,7 @@ class RouteTablePartTest {
             }
         }
         PartOutcome outcome = acquire(byIds("rtb-1", "rtb-2"));
-        assertThat(outcome.evidence()).isEqualTo("1 of 2 route tables lead to eni-me");
+        assertThat(outcome.evidence()).isEqualTo("1 of 2 route tables point to eni-me");
         assertThat(outcome.problems())
                 .singleElement()
                 .extracting(AwsProblem::code)
@@ -192,7 +192,7 @@ class RouteTablePartTest {
         tables("rtb-1");
         ec2.staleReads = 4;
         assertThat(acquire(byIds("rtb-1")))
-                .isEqualTo(PartOutcome.done("1 route table leads to eni-me"));
+                .isEqualTo(PartOutcome.done("1 route table points to eni-me"));
         assertThat(ec2.count("DescribeRouteTables")).isEqualTo(5);
         assertThat(ec2.count("ReplaceRoute")).isEqualTo(1);
     }
@@ -211,9 +211,9 @@ class RouteTablePartTest {
         assertThat(outcome.reached()).isTrue();
         assertThat(outcome.text())
                 .startsWith(
-                        "AWS took the change, and somebody else has changed it since, but [8] The routing for"
-                                + " the VIP in rtb-1 was changed: it leads to eni-thief of"
-                                + " i-of-eni-thief");
+                        "AWS accepted the change, but another client has overwritten it"
+                                + " since, but [8] The routing for the VIP in rtb-1 was changed: it"
+                                + " points to eni-thief of i-of-eni-thief");
         assertThat(ec2.count("ReplaceRoute")).isEqualTo(1);
     }
 
@@ -233,7 +233,7 @@ class RouteTablePartTest {
         tables("rtb-1");
         ec2.fail("DescribeRouteTables", "", FaultKind.DENIED);
         assertThat(acquire(byIds("rtb-1")))
-                .isEqualTo(PartOutcome.done("1 route table leads to eni-me (1 not read back)"));
+                .isEqualTo(PartOutcome.done("1 route table points to eni-me (1 not read back)"));
     }
 
     @Test

@@ -150,7 +150,7 @@ class StandInTest {
             assertThat(vip.prepare(LIMIT)).isEmpty();
             assertThat(aws.world().interfaces().get(eni(1)).sourceDestCheck()).isFalse();
             assertThat(vip.acquire(LIMIT))
-                    .isEqualTo(new VipOutcome.Held("2 route tables lead to " + eni(1)));
+                    .isEqualTo(new VipOutcome.Held("2 route tables point to " + eni(1)));
             assertThat(target(TABLE)).isEqualTo(leadsTo(1));
             assertThat(target(SECOND_TABLE)).isEqualTo(leadsTo(1));
             assertThat(vip.release(LIMIT).succeeded()).isTrue();
@@ -284,7 +284,7 @@ class StandInTest {
                 node(1, settings(1, "20.0.0.50", Optional.empty(), false, Optional.of(dns)))) {
             assertThat(vip.prepare(LIMIT)).isEmpty();
             assertThat(vip.acquire(LIMIT).detail())
-                    .startsWith("db.example.internal. says 10.0.1.11");
+                    .startsWith("db.example.internal. points to 10.0.1.11");
             assertThat(vip.acquire(LIMIT).succeeded()).isTrue();
             assertThat(vip.release(LIMIT).detail()).isEqualTo("db.example.internal. is deleted");
         }

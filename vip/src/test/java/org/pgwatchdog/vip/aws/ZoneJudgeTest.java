@@ -24,7 +24,8 @@ class ZoneJudgeTest {
             nullValues = "-",
             value = {
                 "AVAILABLE   | -           | -",
-                "INFORMATION | INFORMATION | availability zone us-east-1a (use1-az1) works; AWS informs: m1; m2",
+                "INFORMATION | INFORMATION | availability zone us-east-1a (use1-az1) is"
+                        + " working; AWS reports: m1; m2",
                 "IMPAIRED    | WARNING     | [105] availability zone us-east-1a (use1-az1) is impaired: m1; m2; see",
                 "UNAVAILABLE | WARNING     | [105] availability zone us-east-1a (use1-az1) is unavailable: m1; m2; see",
                 "CONSTRAINED | WARNING     | [105] availability zone us-east-1a (use1-az1) is constrained: m1; m2; see",

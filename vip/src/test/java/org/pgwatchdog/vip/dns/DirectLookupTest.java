@@ -66,7 +66,7 @@ class DirectLookupTest {
                 .isInstanceOf(IllegalArgumentException.class);
         byte[] truncated = {0, 7, (byte) 0x83, (byte) 0x80, 0, 0, 0, 0, 0, 0, 0, 0};
         assertThat(question.decoded(truncated, truncated.length))
-                .isEqualTo(new Resolved.Failed("the answer was cut off"));
+                .isEqualTo(new Resolved.Failed("the answer was truncated"));
         assertThat(new DnsQuestion(8, "a.b", false).isAnsweredBy(truncated, 12)).isFalse();
     }
 

@@ -28,7 +28,8 @@ class DriftJudgeTest {
                 .isEqualTo("[8] changed (instance i-2, account 1); look");
         assertThat(routes.notices.getLast().text())
                 .isEqualTo(
-                        "route rtb-1 was repaired within 0.1 s of being seen (1 change): leads here");
+                        "route rtb-1 was repaired within 0.1 s of being detected (1"
+                                + " change): leads here");
         assertThat(routes.judge().repaired()).containsEntry(MonitorKind.ROUTE, 1L);
     }
 
@@ -70,8 +71,7 @@ class DriftJudgeTest {
         assertThat(routes.told(Topic.CONTESTED)).isEqualTo(1);
         assertThat(routes.states()).containsExactly("rtb-1=contested");
         assertThat(routes.notices.getLast().text())
-                .startsWith(
-                        "[8] somebody else sets route rtb-1 again and again, 3 repairs were undone");
+                .startsWith("[8] another client keeps changing route rtb-1; 3 repairs were undone");
     }
 
     @Test

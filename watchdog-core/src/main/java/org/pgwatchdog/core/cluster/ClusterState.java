@@ -147,7 +147,7 @@ public final class ClusterState implements CoreNode {
                 return node;
             }
         }
-        throw new IllegalArgumentException("node " + id + " is no configured remote node");
+        throw new IllegalArgumentException("node " + id + " is not a configured remote node");
     }
 
     public Optional<RemoteNode> findRemote(int id) {

@@ -47,13 +47,14 @@ final class DeferredVotes {
                 .info(
                         NoticeCode.VOTE_DEFERRED,
                         candidate.quotedName()
-                                + " stands for leader; this node cannot vote yet, because its promise to "
+                                + " is a candidate for leader; this node cannot vote yet,"
+                                + " because its promise to "
                                 + voter.boundTo()
                                         .map((NodeId holder) -> "node " + holder)
-                                        .orElse("a leader that it may have forgotten")
-                                + " lasts for "
+                                        .orElse("a possible leader from before its restart")
+                                + " lasts for another "
                                 + voter.boundUntil(candidate.id()).since(cluster.now()).toMillis()
-                                + " ms more, or until that node is known to have ended");
+                                + " ms, or until that node is known to have stopped");
     }
 
     /// Removes and returns the requests that can be answered now. Forgets those whose candidates no longer stand.

@@ -126,11 +126,11 @@ public final class Escalation extends AddressMachine {
         cluster.out()
                 .info(
                         NoticeCode.SWITCHOVER,
-                        "the virtual IP stays here until node "
+                        "this node keeps the virtual IP until node "
                                 + next
-                                + " has it, for "
+                                + " has assigned it, for at most "
                                 + latest.since(cluster.now()).toMillis()
-                                + " ms at most");
+                                + " ms");
         cluster.out().add(new Effect.YieldVip());
     }
 
@@ -146,9 +146,10 @@ public final class Escalation extends AddressMachine {
         cluster.out()
                 .info(
                         NoticeCode.RESTARTED,
-                        "this node led before its restart; the virtual IP has stayed here, for "
+                        "this node was the leader before its restart and still holds the"
+                                + " virtual IP; the address is released in "
                                 + latest.since(cluster.now()).toMillis()
-                                + " ms more unless this node leads again");
+                                + " ms unless this node becomes the leader again");
     }
 
     /// Whether the VIP is here only because the last process has left it.
@@ -256,7 +257,8 @@ public final class Escalation extends AddressMachine {
         cluster.out()
                 .error(
                         NoticeCode.ESCALATION_FAILED,
-                        "watchdog: escalation given up: another node is ready for it");
+                        "watchdog: escalation abandoned: another node is ready to assign"
+                                + " the virtual IP");
         attempts = ATTEMPTS_MAX;
         return failed();
     }
@@ -302,8 +304,9 @@ public final class Escalation extends AddressMachine {
                 cluster.out()
                         .error(
                                 NoticeCode.ESCALATION_FAILED,
-                                "watchdog: escalation timed out and counts as failed;"
-                                        + " its limit follows from vip_command_timeout and aws_api_timeout");
+                                "watchdog: escalation timed out and is treated as failed;"
+                                        + " its time limit is derived from vip_command_timeout and"
+                                        + " aws_api_timeout");
                 return failed();
             }
         }
@@ -343,10 +346,11 @@ public final class Escalation extends AddressMachine {
             cluster.out()
                     .error(
                             NoticeCode.ESCALATION_FAILED,
-                            "no node can raise the virtual IP, so clients may have no address; this node"
-                                    + " keeps trying, and the others again in "
+                            "no node can assign the virtual IP, so clients may be unable"
+                                    + " to connect; this node keeps trying, and the other nodes try"
+                                    + " again in "
                                     + FAILURE_COUNTS.toMinutes()
-                                    + " min. Run pgwatchdog doctor on each node: it says what is missing");
+                                    + " min. Run pgwatchdog doctor on each node to find the cause");
         }
     }
 

@@ -67,7 +67,7 @@ public final class FailoverConsensus {
             return proceed(request, "failover_when_quorum_exists is off");
         }
         if (request.has(FailoverRequest.CONFIRMED)) {
-            return proceed(request, "an order needs no vote");
+            return proceed(request, "a confirmed request needs no vote");
         }
         if (!cluster.computeQuorum().permitsEscalation()) {
             return new Decision(FailoverResult.NO_QUORUM, request, "there is no quorum");

@@ -419,7 +419,7 @@ public final class Lease {
                                 + term
                                 + ": "
                                 + by
-                                + " and itself");
+                                + " and this node");
         if (!held && leads()) {
             cluster.permits().elected();
         }
@@ -466,7 +466,7 @@ public final class Lease {
         cluster.out()
                 .error(
                         NoticeCode.LEASE_LOST,
-                        "the lease ended "
+                        "the lease expired "
                                 + cluster.now().since(ends).toMillis()
                                 + " ms ago: no majority of "
                                 + cluster.votingMembers()
@@ -536,9 +536,9 @@ public final class Lease {
             cluster.out()
                     .warn(
                             NoticeCode.LEASE_MISSING,
-                            "this leader has a quorum, but no lease for "
+                            "this leader has a quorum, but has had no lease for "
                                     + MISSING_PATIENCE.toSeconds()
-                                    + " s, so the virtual IP is not raised: no majority of "
+                                    + " s, so the virtual IP is not assigned: no majority of "
                                     + cluster.votingMembers()
                                     + " members has promised support in term "
                                     + term

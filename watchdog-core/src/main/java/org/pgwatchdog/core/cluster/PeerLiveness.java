@@ -79,7 +79,7 @@ public final class PeerLiveness {
         cluster.out()
                 .info(
                         NoticeCode.PEER_FOUND,
-                        "remote node " + node.quotedName() + " is found again");
+                        "remote node " + node.quotedName() + " is reachable again");
         cluster.restoreMembership(node);
         node.found(cluster.now());
         cluster.sender().service(node.id(), ClusterServiceCode.NODE_APPEARING_FOUND);

@@ -84,7 +84,7 @@ public final class PrimaryGuard {
                             NoticeCode.PRIMARY_FENCED,
                             "backend "
                                     + backend
-                                    + " on this host accepts no writes any more: "
+                                    + " on this host no longer accepts writes: "
                                     + detail);
         } else {
             cluster.out()
@@ -92,8 +92,8 @@ public final class PrimaryGuard {
                             NoticeCode.PRIMARY_FENCED,
                             "backend "
                                     + backend
-                                    + " on this host could not be ended, though another is to be the"
-                                    + " primary: "
+                                    + " on this host could not be terminated, although another"
+                                    + " backend is to become the primary: "
                                     + detail);
         }
     }
@@ -201,9 +201,9 @@ public final class PrimaryGuard {
                 cluster.out()
                         .warn(
                                 NoticeCode.PRIMARY_FENCED,
-                                "ending backend "
+                                "terminating backend "
                                         + backend
-                                        + " on this host: another one takes its place as the primary");
+                                        + " on this host: another backend replaces it as the primary");
                 cluster.out().add(new Effect.EndPrimary(backend, orderly));
             }
         }
@@ -221,8 +221,8 @@ public final class PrimaryGuard {
                                 NoticeCode.PRIMARY_FENCED,
                                 "backend "
                                         + backend
-                                        + " on this host is to be the primary again: no other has taken"
-                                        + " its place");
+                                        + " on this host resumes as the primary: no other backend"
+                                        + " has replaced it");
                 cluster.out().add(new Effect.ResumePrimary(backend));
             }
         }

@@ -102,8 +102,9 @@ public final class Voter {
                             NoticeCode.ABSTAINING,
                             "this node has no record of its earlier votes ("
                                     + why
-                                    + "); normal at the first start. It does not vote until every other node has"
-                                    + " answered or its host has refused a connection, at most for "
+                                    + "); this is normal at the first start. It does not vote until"
+                                    + " every other node has answered or its host has refused a"
+                                    + " connection, or for at most "
                                     + wait.toMillis()
                                     + " ms");
         }

@@ -322,7 +322,8 @@ public final class Witness {
                 .map(_ ->
                         "node "
                                 + peer().id()
-                                + " has not written to it; it must run, with the same witness_store");
+                                + " has not written to the store; that node must be running with"
+                                + " the same witness_store");
     }
 
     private WitnessRecord enrolledIn(WitnessRecord record) {

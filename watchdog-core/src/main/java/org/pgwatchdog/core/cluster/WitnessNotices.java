@@ -41,9 +41,9 @@ final class WitnessNotices {
                 cluster.out()
                         .error(
                                 NoticeCode.WITNESS_LOST,
-                                "the witness store cannot stand in for a node: "
+                                "the witness store cannot replace the vote of a node: "
                                         + trouble.get()
-                                        + "; if one node fails now, the other has no virtual IP");
+                                        + "; if one node fails now, the other cannot hold the virtual IP");
             }
             reported = trouble.get();
         }
@@ -60,9 +60,10 @@ final class WitnessNotices {
             cluster.out()
                     .error(
                             NoticeCode.WITNESS_BEHIND,
-                            "the other node has led alone since the two last met, and may have newer data;"
-                                    + " until it is back, this node neither fails over a backend nor lets a"
-                                    + " fenced primary write");
+                            "the other node has been the leader on its own since the two"
+                                    + " nodes were last connected, and may have newer data; until"
+                                    + " it is back, this node does not fail over a backend and does"
+                                    + " not let a fenced primary accept writes");
         }
         supported = supports;
         wasBehind = behind;

@@ -67,7 +67,7 @@ public abstract class AddressMachine {
         node().out()
                 .warn(
                         NoticeCode.VIP_VANISHED,
-                        "the virtual IP vanished from this host; raising it again");
+                        "the virtual IP has disappeared from this host; assigning it again");
         orderRaise(false);
     }
 

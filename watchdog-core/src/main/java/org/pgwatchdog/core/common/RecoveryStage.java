@@ -87,7 +87,7 @@ public abstract class RecoveryStage<P> {
         if (drained) {
             settle(true);
         } else if (waiting.isPresent()) {
-            abort("a peer's online recovery is refused");
+            abort("the online recovery requested by another node is refused");
         }
     }
 
@@ -123,8 +123,8 @@ public abstract class RecoveryStage<P> {
         }
         if (asking) {
             return Optional.of(
-                    "the other nodes are being told that online recovery has ended; try again in a few"
-                            + " seconds");
+                    "the other nodes are being notified that online recovery has ended;"
+                            + " try again in a few seconds");
         }
         return whyNoMember();
     }
@@ -139,9 +139,10 @@ public abstract class RecoveryStage<P> {
         }
         String reason =
                 initiator
-                        .map(name -> "online recovery was started by " + name + ": end it there")
-                        .orElse("no online recovery was started here");
-        return Optional.of(reason + "; --force tells all nodes anyway that it has ended");
+                        .map(name ->
+                                "online recovery was started by " + name + ": end it on that node")
+                        .orElse("no online recovery was started on this node");
+        return Optional.of(reason + "; use --force to notify all nodes anyway that it has ended");
     }
 
     /// The answer if all other nodes agree.
@@ -149,15 +150,15 @@ public abstract class RecoveryStage<P> {
     /// @param agreed their names; empty if there are none
     protected static String agreement(boolean begins, String agreed) {
         return (begins ? "online recovery begins" : "online recovery has ended")
-                + (agreed.isEmpty() ? "; no other node is there" : "; agreed: " + agreed);
+                + (agreed.isEmpty() ? "; no other node is present" : "; agreed: " + agreed);
     }
 
     /// Why a node has refused the beginning, judged by how soon it did ([RecoveryLimits#isAtOnce]).
     protected static String causeOfRefusal(boolean atOnce) {
         return atOnce
-                ? "it is in another online recovery, or a pgwatchdog without"
-                        + " bridge_recovery_begin_command; see its log"
-                : "its clients did not leave within its recovery_timeout; see"
+                ? "another online recovery is in progress on that node, or it runs"
+                        + " pgwatchdog without bridge_recovery_begin_command; see its log"
+                : "its clients did not disconnect within its recovery_timeout; see"
                         + " client_idle_limit_in_recovery";
     }
 }

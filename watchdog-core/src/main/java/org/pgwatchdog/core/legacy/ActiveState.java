@@ -89,9 +89,9 @@ final class ActiveState implements LegacyState {
             node.out()
                     .error(
                             NoticeCode.RESIGNED,
-                            "the lease on the virtual IP has ended: too few nodes answer, or this "
-                                    + "process was not running");
-            return Optional.of(new DownState(node, "the lease on the virtual IP has ended"));
+                            "the lease on the virtual IP has expired: too few nodes"
+                                    + " answer, or this process was not running");
+            return Optional.of(new DownState(node, "the lease on the virtual IP has expired"));
         }
         if (node.overruledBy().isPresent()) {
             node.out()
@@ -108,7 +108,8 @@ final class ActiveState implements LegacyState {
             return Optional.of(new DownState(node, handOver.get()));
         }
         if (node.vip().isImpossible()) {
-            return Optional.of(new DownState(node, "the virtual IP cannot be raised on this host"));
+            return Optional.of(
+                    new DownState(node, "the virtual IP cannot be assigned on this host"));
         }
         if (node.rival().isPresent() && yieldsTo(node.rival().get())) {
             return Optional.of(new StandbyState(node));
@@ -138,7 +139,7 @@ final class ActiveState implements LegacyState {
             node.out()
                     .warn(
                             NoticeCode.SPLIT_BRAIN,
-                            "node " + rival + " is active, too, and older: resigning");
+                            "node " + rival + " is also active and was started earlier: resigning");
         }
         return !stays;
     }
@@ -159,7 +160,7 @@ final class ActiveState implements LegacyState {
             node.out()
                     .warn(
                             NoticeCode.SPLIT_BRAIN,
-                            "node " + rival + " is active, too: telling it to resign");
+                            "node " + rival + " is also active: asking it to resign");
             node.asks().ask(rival, PacketKind.DECLARE_NEW_MASTER);
         }
     }

@@ -45,7 +45,10 @@ final class BackendEvents {
                     default -> FailoverKind.DEGENERATE;
                 };
         List<Integer> meant = wanted == FailoverKind.DEGENERATE ? ids : ids.subList(0, 1);
-        node.out().info(NoticeCode.FAILOVER_DECIDED, "a peer wants " + wanted + " of " + meant);
+        node.out()
+                .info(
+                        NoticeCode.FAILOVER_DECIDED,
+                        "another node requests " + wanted + " of " + meant);
         enqueue(new FailoverRequest(wanted, 0, meant));
         return true;
     }
@@ -91,7 +94,7 @@ final class BackendEvents {
                             request.kind()
                                     + " of "
                                     + request.backendIds()
-                                    + " is cancelled: a peer refuses it");
+                                    + " is cancelled: another node has refused it");
             answer(ticket, FailoverResult.LEADER_REJECTED);
             return;
         }

@@ -31,7 +31,7 @@ final class CandidateState implements LegacyState {
 
     @Override
     public String why() {
-        return "standing for the active node";
+        return "this node is a candidate to become the active node";
     }
 
     @Override
@@ -73,7 +73,7 @@ final class CandidateState implements LegacyState {
                     .info(
                             NoticeCode.VOTE_CAST,
                             asked.agreed().isEmpty()
-                                    ? "nobody else is there to vote"
+                                    ? "no other node is present to vote"
                                     : "elected by " + asked.agreed() + " and this node itself");
             return Optional.of(
                     new ActiveState(node, "elected with " + asked.agreed().size() + " votes"));
@@ -107,8 +107,8 @@ final class CandidateState implements LegacyState {
                         LegacyNode.ELECTION,
                         "not elected: "
                                 + first
-                                + " refuses: it knows of an active node or of a better candidate, "
-                                + "or does not trust this one; standing again");
+                                + " has refused, because it knows of an active node or of a better"
+                                + " candidate, or does not trust this node; trying again");
         return again();
     }
 

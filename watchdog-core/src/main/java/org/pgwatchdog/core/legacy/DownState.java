@@ -40,7 +40,7 @@ final class DownState implements LegacyState {
     @Override
     public void exit() {
         node.members().self().startAt(node.wall());
-        node.out().info(NoticeCode.LOCAL_NODE_FOUND, "this node joins again");
+        node.out().info(NoticeCode.LOCAL_NODE_FOUND, "this node is rejoining the cluster");
     }
 
     @Override

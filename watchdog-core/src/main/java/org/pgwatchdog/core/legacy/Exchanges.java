@@ -174,8 +174,8 @@ final class Exchanges {
                         NoticeCode.CONFIG_DIFFERS,
                         "auth-failed " + member,
                         member
-                                + " says that our hash is wrong: compare wd_authkey and "
-                                + "wd_auth_method");
+                                + " has rejected this node's authentication hash: compare"
+                                + " wd_authkey and wd_auth_method");
     }
 
     /// Whether the record in an answer counts: not if the member rejects this node.

@@ -95,9 +95,10 @@ final class InitState implements LegacyState {
                     .complain(
                             NoticeCode.PEER_REFUSED_US,
                             "rejected",
-                            "all nodes that answer refuse this one: compare wd_authkey, "
-                                    + "wd_auth_method, delegate_IP, and that no other node has this "
-                                    + "node's wd_hostname, port and wd_port; trying again");
+                            "all nodes that answer refuse this node: compare wd_authkey,"
+                                    + " wd_auth_method and delegate_IP, and check that no other"
+                                    + " node has this node's wd_hostname, port and wd_port; trying"
+                                    + " again");
         } else {
             node.out().forgive("rejected");
             retry = node.now().plus(Member.JOIN_RETRY);
@@ -159,8 +160,8 @@ final class InitState implements LegacyState {
                         "vip-taken",
                         "delegate_IP "
                                 + node.config().delegateIp()
-                                + " is answered by a host that does not answer as a watchdog; not "
-                                + "becoming active before that ends");
+                                + " is in use by a host that does not answer as a watchdog; this"
+                                + " node does not become active while the address is in use");
         probing = false;
         began = node.now();
     }

@@ -164,8 +164,8 @@ final class Interlock {
             node.out()
                     .warn(
                             NoticeCode.RESIGNED,
-                            "the interlock is given up: the active node was silent, and may have "
-                                    + "given it to another");
+                            "the interlock is released: the active node was not"
+                                    + " responding, and may have granted it to another node");
         }
     }
 
@@ -255,8 +255,9 @@ final class Interlock {
             node.out()
                     .error(
                             NoticeCode.FAILOVER_EXPIRED,
-                            "no node became active to decide who runs the commands of a backend "
-                                    + "event; it is carried out here without them");
+                            "no node became active to decide which node runs the commands"
+                                    + " of a backend event; this node carries out the event without"
+                                    + " running them");
             go(Step.START);
             locks.clear();
         } else if (node.members().master().isPresent()

@@ -180,9 +180,12 @@ final class LegacyMachine {
             case Event.NetworkReported(var condition, _, var vipPresent) ->
                     network(condition, vipPresent);
             case Event.LocalPgpoolReported(var alive, var detail) ->
-                    fit(Eligibility.Reason.POOL, alive, "the local pgpool is dead: " + detail);
+                    fit(Eligibility.Reason.POOL, alive, "the local Pgpool-II is down: " + detail);
             case Event.OutsideReported(var reached, var detail) ->
-                    fit(Eligibility.Reason.OUTSIDE, reached, "cut off from outside: " + detail);
+                    fit(
+                            Eligibility.Reason.OUTSIDE,
+                            reached,
+                            "this node is isolated from the network: " + detail);
             case Event.EscalationEnded(var ticket, var succeeded, var detail) ->
                     node.vip().upEnded(ticket, succeeded, detail);
             case Event.DeescalationEnded(var ticket, var succeeded, var detail) ->
@@ -201,7 +204,9 @@ final class LegacyMachine {
             case Event.PauseRequested(var client, _) ->
                     node.out()
                             .answerOperator(
-                                    client, false, "watchdog_protocol = '3' knows no pause");
+                                    client,
+                                    false,
+                                    "pause is not supported with watchdog_protocol = '3'");
             case Event.RecoveryRequested order -> recovery.requested(order);
             case Event.ClientsDrained(var ticket, var drained) -> recovery.drained(ticket, drained);
             case Event.ShutdownRequested(var reason) -> leave(reason);
@@ -224,7 +229,7 @@ final class LegacyMachine {
                     Event.PrimaryEnded _,
                     Event.ConfigReloaded _ ->
                     throw new IllegalStateException(
-                            event + " means nothing to the legacy generation");
+                            event + " is not supported with watchdog_protocol = '3'");
         }
     }
 
@@ -261,17 +266,18 @@ final class LegacyMachine {
     /// the successor cannot be chosen freely.
     private String switchOver(Optional<Member> to, Optional<String> cause) {
         if (!(state instanceof ActiveState active)) {
-            return "this node is not active: ask the active one";
+            return "this node is not active: run the command on the active node";
         }
         Optional<Member> oldest = node.members().live().stream().min(Member.SENIORITY);
         if (oldest.isEmpty()) {
-            return "no standby is there to hand over to";
+            return "there is no standby node to hand over to";
         }
         if (to.isPresent() && to.get() != oldest.get()) {
             return "the oldest standby, " + oldest.get() + ", would become active, not " + to.get();
         }
         active.handOver(
-                cause.map(why -> why + "; handing over to ").orElse("an operator hands over to ")
+                cause.map(why -> why + "; handing over to ")
+                                .orElse("an operator has requested a hand-over to ")
                         + oldest.get());
         return "";
     }

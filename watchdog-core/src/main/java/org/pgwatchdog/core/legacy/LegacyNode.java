@@ -163,7 +163,7 @@ final class LegacyNode implements CoreNode {
             out.add(new LegacyEffect.MemberReturned(member.id()));
             out.info(
                     NoticeCode.PEER_FOUND,
-                    "node " + member + " is here, its status is " + member.status());
+                    "node " + member + " is present, its status is " + member.status());
         }
         if (member.isMaster()) {
             if (members.self().isMaster()) {
@@ -305,7 +305,7 @@ final class LegacyNode implements CoreNode {
     /// @param asked when the refused request was sent
     void refusedBy(Member member, MonotonicTime asked) {
         if (member.refused(now)) {
-            lose(member, Absence.DEAD, "its host answers that nobody listens");
+            lose(member, Absence.DEAD, "its host refuses connections to the watchdog port");
             member.goneSince(asked, now);
         } else {
             if (member.isOpening(now)) {
@@ -337,9 +337,9 @@ final class LegacyNode implements CoreNode {
                 ELECTION,
                 "too few nodes to become active: "
                         + (1 + supporters.size())
-                        + " of "
+                        + " of the "
                         + quorum.countedWith(supporters)
-                        + " that may be alive, or were until now, this one included; waiting");
+                        + " that may be alive or were alive until now, including this node; waiting");
     }
 
     /// Ends an election. Problems of the next one are reported again.

@@ -62,7 +62,7 @@ final class Recovery extends RecoveryStage<Long> {
             return;
         }
         active = true;
-        begin("a peer begins online recovery");
+        begin("another node has started online recovery");
         drainEnds = node.now().plus(node.config().timing().recoveryTimeout());
         drainFor(exchange);
     }
@@ -84,7 +84,7 @@ final class Recovery extends RecoveryStage<Long> {
 
     void requested(Event.RecoveryRequested order) {
         boolean begins = order.phase() == RecoveryPhase.START;
-        String peer = begins ? "a peer that does not say who it is" : "another node";
+        String peer = begins ? "an unidentified node" : "another node";
         Optional<String> initiator =
                 active ? Optional.of(own ? "this node" : peer) : Optional.empty();
         if (!admits(order, initiator, isTelling())) {
@@ -108,7 +108,9 @@ final class Recovery extends RecoveryStage<Long> {
             case STANDBY ->
                     node.members().master().isPresent()
                             ? Optional.empty()
-                            : Optional.of("no node is active: too few nodes may be there to ask");
+                            : Optional.of(
+                                    "no node is active: too few nodes may be present to start"
+                                            + " online recovery");
             case INIT, CANDIDATE, DOWN, LEAVING ->
                     Optional.of("this node is " + node.phase() + ", neither active nor a standby");
         };
@@ -178,12 +180,12 @@ final class Recovery extends RecoveryStage<Long> {
                         case FAILED -> " does not answer";
                         case AGREED, REFUSED ->
                                 request.begins()
-                                        ? " refuses: " + causeOfRefusal(isAtOnce(reply))
-                                        : " refuses; see its log";
+                                        ? " has refused: " + causeOfRefusal(isAtOnce(reply))
+                                        : " has refused; see its log";
                     });
         }
         if (!request.begins()) {
-            text.append("; its clients may still be held back: repeat with --force");
+            text.append("; its clients may still be blocked: repeat the command with --force");
         }
         return text.toString();
     }

@@ -72,8 +72,10 @@ final class Responder {
                         NoticeCode.MALFORMED_MESSAGE,
                         "race " + sender,
                         sender
-                                + " mixes up the hashes of its requests to several nodes, as natives "
-                                + "do; those of an earlier moment are accepted");
+                                + " sends a hash that belongs to another of its requests,"
+                                + " which the built-in watchdog does when it contacts"
+                                + " several nodes at once; hashes with an earlier timestamp"
+                                + " are accepted");
     }
 
     /// Handles a request whose hash is wrong, missing, or was seen before.
@@ -130,7 +132,7 @@ final class Responder {
         member.hearNow(node.now());
         if (kind == PacketKind.SERVER_DOWN) {
             describe(exchange, PacketKind.READY);
-            node.lose(member, Absence.LEFT, "it says so");
+            node.lose(member, Absence.LEFT, "it has announced its shutdown");
             return;
         }
         if (kind == PacketKind.INFO_REQ && isDenied(member, record)) {
@@ -180,9 +182,9 @@ final class Responder {
                     .complain(
                             NoticeCode.CONFIG_DIFFERS,
                             "own identity",
-                            "another node says it is "
+                            "another node identifies itself as "
                                     + record.identity()
-                                    + ", which is this one: compare wd_hostname, port and wd_port");
+                                    + ", which is this node: compare wd_hostname, port and wd_port");
             return Optional.empty();
         }
         if (!record.delegateIp().equals(node.config().delegateIp())) {
@@ -194,7 +196,7 @@ final class Responder {
                                     + record.identity()
                                     + " has delegate_IP \""
                                     + record.delegateIp()
-                                    + "\", this one has \""
+                                    + "\", but this node has \""
                                     + node.config().delegateIp()
                                     + "\"; both must be the same text");
             return Optional.empty();
@@ -213,7 +215,8 @@ final class Responder {
                                     NoticeCode.CONFIG_DIFFERS,
                                     "node "
                                             + member
-                                            + " joins without being configured here; it counts");
+                                            + " has joined although it is not configured on this node;"
+                                            + " it counts as a member");
                 },
                 () ->
                         node.out()
@@ -300,7 +303,7 @@ final class Responder {
                 node.lose(
                         member,
                         Absence.LOST,
-                        "silent, and " + candidate + " has this node's vote"));
+                        "it is not responding, and this node has voted for " + candidate));
         node.ballot().give(candidate);
         return PacketKind.VOTE_YOU;
     }
@@ -329,9 +332,9 @@ final class Responder {
                             "storm",
                             "more than "
                                     + STORM
-                                    + " questions within a second, now from "
+                                    + " requests within a second, the latest from "
                                     + sender
-                                    + ": a native waits for an active node without pause");
+                                    + ": a built-in watchdog is polling continuously for an active node");
         }
     }
 

@@ -478,9 +478,10 @@ final class BackendStatusSync {
                             NoticeCode.BACKENDS_SYNCED,
                             "the cluster has "
                                     + heard.states().size()
-                                    + " backends, this node's configuration only "
+                                    + " backends, but this node's configuration has only "
                                     + known
-                                    + "; the others are ignored, make backend_hostnameN the same on all nodes");
+                                    + "; the others are ignored. Make backend_hostnameN the same on"
+                                    + " all nodes");
         }
     }
 

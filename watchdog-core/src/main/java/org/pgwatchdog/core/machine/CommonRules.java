@@ -179,7 +179,7 @@ final class CommonRules {
                         NoticeCode.MALFORMED_MESSAGE,
                         "ignoring an invalid "
                                 + message.type().label()
-                                + " of "
+                                + " from "
                                 + from.quotedName()
                                 + ": "
                                 + message.reason());
@@ -268,7 +268,8 @@ final class CommonRules {
                         .warn(
                                 NoticeCode.PEER_REFUSED_US,
                                 from.quotedName()
-                                        + " calls this node's version invalid; a native node would exit, this one goes on");
+                                        + " reports that this node's version is invalid; the"
+                                        + " built-in watchdog would exit, but this node continues");
                 yield Next.stay();
             }
             case REQUIRE_RELOAD -> {
@@ -280,7 +281,7 @@ final class CommonRules {
                 cluster.out()
                         .warn(
                                 NoticeCode.PEER_LOST_US,
-                                from.quotedName() + " says it has lost this node");
+                                from.quotedName() + " reports that it has lost this node");
                 signals.add(new Signal.RemoteLostUs(from));
                 yield Next.stay();
             }
@@ -289,7 +290,7 @@ final class CommonRules {
                 cluster.out()
                         .info(
                                 NoticeCode.PEER_FOUND_US,
-                                from.quotedName() + " says it has found this node");
+                                from.quotedName() + " reports that it can reach this node again");
                 signals.add(new Signal.RemoteFoundUs(from));
                 yield Next.stay();
             }

@@ -337,7 +337,7 @@ final class EventIntake {
         signals.add(
                 new Signal.NetworkTrouble(
                         report.condition() == NetworkCondition.NO_ADDRESS
-                                ? "the host has no address outside loopback"
+                                ? "the host has only loopback addresses"
                                 : "none of the monitored interfaces is up"));
     }
 
@@ -348,12 +348,16 @@ final class EventIntake {
         cluster.local().poolAlive(alive);
         if (alive) {
             cluster.out()
-                    .info(NoticeCode.LOCAL_PGPOOL_UP, "the local pgpool answers again: " + detail);
+                    .info(
+                            NoticeCode.LOCAL_PGPOOL_UP,
+                            "the local Pgpool-II answers again: " + detail);
         } else {
             cluster.out()
                     .error(
                             NoticeCode.LOCAL_PGPOOL_DOWN,
-                            "the local pgpool is down: " + detail + "; this node will not lead");
+                            "the local Pgpool-II is down: "
+                                    + detail
+                                    + "; this node cannot be the leader");
             if (cluster.escalation().isKept()) {
                 cluster.escalation().down();
             }
@@ -367,9 +371,13 @@ final class EventIntake {
         }
         cluster.local().outsideReached(reached);
         if (reached) {
-            cluster.out().info(NoticeCode.OUTSIDE_REACHED, detail + "; this node may lead again");
+            cluster.out()
+                    .info(
+                            NoticeCode.OUTSIDE_REACHED,
+                            detail + "; this node can be the leader again");
         } else {
-            cluster.out().error(NoticeCode.OUTSIDE_LOST, detail + "; this node will not lead");
+            cluster.out()
+                    .error(NoticeCode.OUTSIDE_LOST, detail + "; this node cannot be the leader");
         }
         cluster.sender().announce();
     }

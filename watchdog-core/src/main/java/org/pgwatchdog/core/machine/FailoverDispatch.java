@@ -93,11 +93,14 @@ final class FailoverDispatch {
         waiting.removeIf(order -> events.find(order.operation().id()).isEmpty());
         List.copyOf(waiting).stream()
                 .filter(this::isOutdated)
-                .forEach(order -> giveUp(order, "it waited too long for an earlier one"));
+                .forEach(order -> giveUp(order, "it waited too long for an earlier event"));
         List.copyOf(waiting).stream()
                 .filter(this::isForStandby)
                 .forEach(order ->
-                        giveUp(order, "the backend was a standby then, and is the primary now"));
+                        giveUp(
+                                order,
+                                "the backend was a standby at the time of the request,"
+                                        + " and is the primary now"));
         boolean alone = !cluster.hasQuorum() && !cluster.lease().permits();
         if (begunWithQuorum && (alone || begunIn != cluster.lease().electedTerm())) {
             leaveToNextLeader();

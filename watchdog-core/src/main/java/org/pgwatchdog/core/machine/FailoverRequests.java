@@ -296,9 +296,9 @@ final class FailoverRequests {
                         NoticeCode.FAILOVER_RESUMED,
                         "event "
                                 + operation.id()
-                                + " was begun by node "
+                                + " was started by node "
                                 + found.get().begunBy()
-                                + " and not ended; finishing it: "
+                                + " but not completed; finishing it: "
                                 + operation.request().inWords());
         dispatch.order(operation, Optional.of(patience));
     }

@@ -130,8 +130,8 @@ final class InitializingState extends LocalState.Timed {
             cluster.out()
                     .error(
                             NoticeCode.PAUSED,
-                            "there is no leader, and no node takes over: the cluster is paused until pgwatchdog"
-                                    + " resume");
+                            "there is no leader, and no node takes over: the cluster is"
+                                    + " paused until you run pgwatchdog resume");
         }
         heldBack = true;
         MonotonicTime later = cluster.now().plus(INITIALIZING_TIMER);

@@ -333,7 +333,7 @@ final class LeaderState extends LocalState {
         if (impatient || successor.isEmpty() || !cluster.lease().permits()) {
             return rules.standard(new Signal.Shutdown(why));
         }
-        cluster.out().info(NoticeCode.SHUTTING_DOWN, "asked to end: " + why);
+        cluster.out().info(NoticeCode.SHUTTING_DOWN, "shutdown requested: " + why);
         handOver.thenLeave(why);
         if (!handOver.isUnderWay()) {
             handOver.prepare(successor.get(), "clean stop");
@@ -343,11 +343,11 @@ final class LeaderState extends LocalState {
 
     private String whyNotLead() {
         if (!cluster.local().isPoolAlive()) {
-            return "its pgpool is down";
+            return "its Pgpool-II is down";
         }
         return cluster.local().isOutsideReached()
-                ? "its configuration does not let it lead"
-                : "it is cut off";
+                ? "its configuration does not allow it to be the leader"
+                : "it is isolated from the network";
     }
 
     /// Gives up leadership because this node cannot serve clients. The VIP goes first.

@@ -108,8 +108,8 @@ final class LeaseIntake {
                     .info(
                             NoticeCode.PEER_DEAD,
                             node.title()
-                                    + " refuses connections: its watchdog is not running, and"
-                                    + " promises made to it end");
+                                    + " refuses connections: its watchdog is not running, so"
+                                    + " promises made to it no longer apply");
             signals.add(new Signal.PromiseOver());
         }
     }

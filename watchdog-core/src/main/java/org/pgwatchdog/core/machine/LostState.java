@@ -34,7 +34,7 @@ final class LostState extends LocalState.Timed {
                         NoticeCode.LOCAL_NODE_LOST,
                         "this node is declared dead: "
                                 + why
-                                + "; leaving the cluster, the virtual IP is dropped, "
+                                + "; leaving the cluster and releasing the virtual IP, "
                                 + (retries
                                         ? "trying again in " + LOST_RETRY_TIMER.toSeconds() + " s"
                                         : "until the life check finds it alive"));

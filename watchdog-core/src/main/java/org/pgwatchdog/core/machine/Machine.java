@@ -160,7 +160,8 @@ public final class Machine {
             return;
         }
         if (!Transitions.isLegal(from, next.name())) {
-            throw new IllegalStateException("no way from " + from + " to " + next.name());
+            throw new IllegalStateException(
+                    "invalid transition from " + from + " to " + next.name());
         }
         if (old != null) {
             old.exit();
@@ -203,7 +204,7 @@ public final class Machine {
         checkQuorum();
         boolean alone = cluster.consensus().expire();
         if (alone && !cluster.standbys().isEmpty() && cluster.pendingFailovers().isIdle()) {
-            signals.add(new Signal.Resign("it alone cannot reach the primary"));
+            signals.add(new Signal.Resign("it is the only node that cannot reach the primary"));
         }
         cluster.forwards().expire();
         orders.recovery().tick();

@@ -25,7 +25,7 @@ final class NetworkTroubleState extends LocalState {
                         NoticeCode.NETWORK_TROUBLE,
                         "network trouble: "
                                 + why
-                                + "; the virtual IP is dropped until the network is usable again");
+                                + "; the virtual IP is released until the network is usable again");
         cluster.liveness().partWithAll();
     }
 

@@ -118,7 +118,9 @@ final class OnlineRecovery extends RecoveryStage<OnlineRecovery.Waiting> {
         boolean member = state == WatchdogState.LEADER || state == WatchdogState.STANDBY;
         if (!member || cluster.leader().isEmpty()) {
             return Optional.of(
-                    "this node is " + state.label() + ", no member of a cluster with a leader");
+                    "this node is "
+                            + state.label()
+                            + ", and is not a member of a cluster with a leader");
         }
         return leaderHasQuorum() ? Optional.empty() : Optional.of(NO_QUORUM);
     }
@@ -287,10 +289,10 @@ final class OnlineRecovery extends RecoveryStage<OnlineRecovery.Waiting> {
                 text.append("refused by ").append(names(refused));
                 text.append(begins() ? ": " + causeOfRefusal(refusedAtOnce) : "");
             } else {
-                text.append("no answer of ").append(names(awaited));
+                text.append("no answer from ").append(names(awaited));
             }
             if (!lost.isEmpty()) {
-                text.append("; lost meanwhile: ").append(names(lost));
+                text.append("; nodes lost in the meantime: ").append(names(lost));
             }
             return text.toString();
         }

@@ -37,7 +37,7 @@ final class OperatorRequests {
                         "switchover to node "
                                 + successor
                                 + cause.map(why -> ": " + why)
-                                        .orElse(" asked for by the operator"));
+                                        .orElse(" requested by the operator"));
         signals.add(new Signal.HandOver(successor, "switchover"));
     }
 
@@ -49,7 +49,7 @@ final class OperatorRequests {
                             .orElse("run it on the leader when there is one");
         }
         if (cluster.standbys().isEmpty()) {
-            return "there is no standby to hand over to; see pgwatchdog status";
+            return "there is no standby node to hand over to; see pgwatchdog status";
         }
         if (!cluster.pendingFailovers().isIdle()) {
             return "a backend failover is in progress; try again when it has ended (pgwatchdog events)";
@@ -67,7 +67,8 @@ final class OperatorRequests {
         return leader.runsPgwatchdog()
                 ? "run it on " + leader.title()
                 : leader.title()
-                        + " is, a native, which has no switchover: restart pgpool there instead";
+                        + " is the leader and runs the built-in watchdog, which has no"
+                        + " switchover: restart Pgpool-II on that host instead";
     }
 
     /// The first joined standby in the order of succession; preferably one that supports a hand-over.
@@ -81,8 +82,8 @@ final class OperatorRequests {
             answer(
                     client,
                     false,
-                    "pause needs leases, and vip_lease is 0: set it on every node and restart the"
-                            + " daemons");
+                    "pause requires leases, but vip_lease is 0: set it on every node and"
+                            + " restart the daemons");
             return;
         }
         PauseMark old = cluster.pause();
@@ -95,8 +96,9 @@ final class OperatorRequests {
                 client,
                 true,
                 pause
-                        ? "paused: no elections and no automatic moves of the virtual IP until pgwatchdog"
-                                + " resume; native nodes do not take part in a pause"
+                        ? "paused: no elections and no automatic moves of the virtual IP"
+                                + " until you run pgwatchdog resume; built-in watchdogs do not take"
+                                + " part in a pause"
                         : "resumed");
     }
 

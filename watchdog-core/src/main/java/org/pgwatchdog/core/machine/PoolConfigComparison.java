@@ -68,7 +68,8 @@ final class PoolConfigComparison {
             OptionalInt own = ours.setting(key);
             OptionalInt other = theirs.setting(key);
             if (own.isPresent() && other.isPresent() && own.getAsInt() != other.getAsInt()) {
-                found.add(key + " is " + other.getAsInt() + ", here " + own.getAsInt());
+                found.add(
+                        key + " is " + other.getAsInt() + ", but the leader has " + own.getAsInt());
             }
         }
         compareFailoverCommand(ours, theirs, found);
@@ -76,7 +77,7 @@ final class PoolConfigComparison {
             found.add(
                     "it has "
                             + theirs.backends().size()
-                            + " backends, here "
+                            + " backends, but the leader has "
                             + ours.backends().size());
         }
         int common = Math.min(ours.backends().size(), theirs.backends().size());
@@ -87,7 +88,7 @@ final class PoolConfigComparison {
             found.add(
                     "it has "
                             + theirs.nodes().size()
-                            + " watchdog nodes, here "
+                            + " watchdog nodes, but the leader has "
                             + ours.nodes().size());
         }
         return found;
@@ -111,10 +112,21 @@ final class PoolConfigComparison {
             int index, PoolConfig.Backend ours, PoolConfig.Backend theirs, List<String> found) {
         if (!ours.host().equalsIgnoreCase(theirs.host())) {
             found.add(
-                    "backend_hostname" + index + " is " + theirs.host() + ", here " + ours.host());
+                    "backend_hostname"
+                            + index
+                            + " is "
+                            + theirs.host()
+                            + ", but the leader has "
+                            + ours.host());
         }
         if (ours.port() != theirs.port()) {
-            found.add("backend_port" + index + " is " + theirs.port() + ", here " + ours.port());
+            found.add(
+                    "backend_port"
+                            + index
+                            + " is "
+                            + theirs.port()
+                            + ", but the leader has "
+                            + ours.port());
         }
     }
 }

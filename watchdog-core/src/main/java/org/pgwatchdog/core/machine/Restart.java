@@ -97,15 +97,15 @@ final class Restart {
             cluster.out()
                     .warn(
                             NoticeCode.RESTARTED,
-                            "the virtual IP cannot stay here during the restart: " + detail);
+                            "this host cannot keep the virtual IP during the restart: " + detail);
             return false;
         }
         cluster.out()
                 .info(
                         NoticeCode.RESTARTED,
-                        "ending for a restart: "
+                        "exiting for a restart: "
                                 + reason
-                                + "; the virtual IP stays here, and the other nodes wait for "
+                                + "; this host keeps the virtual IP, and the other nodes wait for "
                                 + cluster.lease().remaining(cluster.now()).orElseThrow().toMillis()
                                 + " ms");
         cluster.forwards().failAll();

@@ -33,7 +33,10 @@ final class ServiceRequests {
         if (lock && !lockIsOurs) {
             return;
         }
-        cluster.out().info(NoticeCode.CLUSTER_COMMAND, from.quotedName() + " orders " + name);
+        cluster.out()
+                .info(
+                        NoticeCode.CLUSTER_COMMAND,
+                        from.quotedName() + " has sent the cluster command " + name);
         cluster.out().add(new Effect.RunClusterCommand(from.id(), command));
     }
 

@@ -72,7 +72,7 @@ final class SplitBrainHandler {
                 .warn(
                         NoticeCode.SPLIT_BRAIN,
                         other.quotedName()
-                                + " is leader, too (split brain); comparing "
+                                + " is also a leader (split brain); comparing "
                                 + (byTerm.isPresent()
                                         ? "term " + ownTerm() + " with term " + other.electedTerm()
                                         : "\""
@@ -84,7 +84,7 @@ final class SplitBrainHandler {
                                                 + "\"")
                                 + ": "
                                 + (asksOther
-                                        ? "this node may have been frozen, so the other one decides"
+                                        ? "this node may have been frozen, so the other node decides"
                                         : inWords(verdict)));
         if (asksOther) {
             cluster.sender().send(other.id(), cluster.localInfo().beacon());
@@ -110,8 +110,8 @@ final class SplitBrainHandler {
 
     private static String inWords(SplitBrain.Verdict verdict) {
         return switch (verdict) {
-            case UNDECIDED -> "undecided, both start over";
-            case REMOTE_STAYS -> "the other stays leader";
+            case UNDECIDED -> "undecided, both nodes rejoin the cluster";
+            case REMOTE_STAYS -> "the other node stays leader";
             case LOCAL_STAYS -> "this node stays leader";
         };
     }

@@ -165,7 +165,9 @@ final class StandForLeaderState extends LocalState.Timed {
                                 NoticeCode.ELECTION_REJECTED,
                                 node.quotedName()
                                         + " votes against this node, because "
-                                        + (error ? "it has a leader" : "it ranks higher itself"));
+                                        + (error
+                                                ? "it has a leader"
+                                                : "it has a higher rank as a candidate"));
                 if (error && isStale(node)) {
                     askStaleVotersAt = cluster.now().plus(STALE_VOTER_PAUSE);
                     yield Next.stay();

@@ -176,7 +176,7 @@ final class StandbyState extends LocalState.Timed {
                 cluster.out()
                         .warn(
                                 NoticeCode.ELECTION_REJECTED,
-                                leader.quotedName() + " refuses this node as a standby");
+                                leader.quotedName() + " refuses this node as a standby node");
                 // Native nodes try again at once and take seconds for it. This node would ask
                 // hundreds of times a second, for as long as the leader's life check does not hear
                 // it.
@@ -201,7 +201,7 @@ final class StandbyState extends LocalState.Timed {
                             NoticeCode.LEADER_SILENT,
                             "the leader "
                                     + node.quotedName()
-                                    + " has been silent for "
+                                    + " has not responded for "
                                     + silence.toMillis()
                                     + " ms; treating it as lost");
             cluster.liveness().lose(node, LostReason.MISSING_BEACON_REPLIES);

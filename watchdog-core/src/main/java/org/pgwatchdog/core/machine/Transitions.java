@@ -71,19 +71,19 @@ public final class Transitions {
         arrows.add(new Arrow(JOINING, STANDING_FOR_LEADER, "candidate of lower priority"));
         arrows.add(new Arrow(JOINING, PARTICIPATING_IN_ELECTION, "voted for a candidate"));
         arrows.add(new Arrow(INITIALIZING, STANDBY, "a leader is known"));
-        arrows.add(new Arrow(INITIALIZING, LEADER, "nobody else is there"));
+        arrows.add(new Arrow(INITIALIZING, LEADER, "no other node is present"));
         arrows.add(new Arrow(INITIALIZING, STANDING_FOR_LEADER, "no leader is known"));
         arrows.add(
                 new Arrow(
                         INITIALIZING,
                         PARTICIPATING_IN_ELECTION,
-                        "another stands, or may not lead"));
+                        "another node is a candidate, or this node cannot be the leader"));
         arrows.add(new Arrow(STANDING_FOR_LEADER, LEADER, "accepted, or not refused in time"));
         arrows.add(
                 new Arrow(
                         STANDING_FOR_LEADER,
                         PARTICIPATING_IN_ELECTION,
-                        "rejected, or another is better"));
+                        "rejected, or another candidate is better"));
         arrows.add(
                 new Arrow(STANDING_FOR_LEADER, NETWORK_ISOLATION, "a standby has another leader"));
         arrows.add(new Arrow(PARTICIPATING_IN_ELECTION, INITIALIZING, "accepted a new leader"));
@@ -109,12 +109,12 @@ public final class Transitions {
         for (WatchdogState from : LIVING) {
             arrows.add(new Arrow(from, LOST, "life check: this node is dead"));
             arrows.add(new Arrow(from, IN_NETWORK_TROUBLE, "no usable network"));
-            arrows.add(new Arrow(from, SHUTDOWN, "asked to end"));
+            arrows.add(new Arrow(from, SHUTDOWN, "shutdown requested"));
         }
-        arrows.add(new Arrow(LOST, JOINING, "alive again, or 10 s after an order from outside"));
-        arrows.add(new Arrow(LOST, SHUTDOWN, "asked to end"));
+        arrows.add(new Arrow(LOST, JOINING, "alive again, or 10 s after an external request"));
+        arrows.add(new Arrow(LOST, SHUTDOWN, "shutdown requested"));
         arrows.add(new Arrow(IN_NETWORK_TROUBLE, JOINING, "network is usable again"));
-        arrows.add(new Arrow(IN_NETWORK_TROUBLE, SHUTDOWN, "asked to end"));
+        arrows.add(new Arrow(IN_NETWORK_TROUBLE, SHUTDOWN, "shutdown requested"));
         return List.copyOf(arrows);
     }
 }

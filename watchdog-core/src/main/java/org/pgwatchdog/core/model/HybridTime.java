@@ -55,7 +55,8 @@ public record HybridTime(long millis, int tick) implements Comparable<HybridTime
     public static HybridTime parse(String text) {
         int dot = text.indexOf('.');
         if (dot < 0) {
-            throw new IllegalArgumentException("'" + text + "' is no hybrid time: 'millis.tick'");
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a hybrid time of the form 'millis.tick'");
         }
         return new HybridTime(
                 Long.parseLong(text.substring(0, dot)), Integer.parseInt(text.substring(dot + 1)));

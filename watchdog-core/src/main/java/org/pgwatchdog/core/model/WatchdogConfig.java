@@ -211,22 +211,23 @@ public record WatchdogConfig(
         public Lease {
             if (length.compareTo(LENGTH_MIN) < 0) {
                 throw new IllegalArgumentException(
-                        "%s <= vip_lease does not hold: vip_lease is %s; two beacons must fit into it"
+                        "vip_lease must be at least %s, but is %s; two beacons must fit into it"
                                 .formatted(inWords(LENGTH_MIN), inWords(length)));
             }
             if (length.compareTo(deadtime) >= 0) {
                 throw new IllegalArgumentException(
-                        ("vip_lease (%s) < deadtime (%s) does not hold: another node might take the"
-                                        + " virtual IP while the lease lasts; the deadtime is"
-                                        + " wd_heartbeat_deadtime, or wd_interval x wd_life_point"
-                                        + " with wd_lifecheck_method = 'query'")
+                        ("vip_lease (%s) must be shorter than the deadtime (%s):"
+                                        + " otherwise another node might take the virtual IP while"
+                                        + " the lease lasts; the deadtime is wd_heartbeat_deadtime,"
+                                        + " or wd_interval x wd_life_point with wd_lifecheck_method ="
+                                        + " 'query'")
                                 .formatted(inWords(length), inWords(deadtime)));
             }
             if (amongPgwatchdogs
                     .filter(shorter -> shorter.length.compareTo(length) >= 0)
                     .isPresent()) {
                 throw new IllegalArgumentException(
-                        "the lease among pgwatchdogs is not shorter than " + inWords(length));
+                        "the lease among pgwatchdog nodes is not shorter than " + inWords(length));
             }
         }
 

@@ -246,7 +246,7 @@ final class ActiveNodeTest {
             node.happen(new Event.EscalationEnded(node.vipTicket(), false, "no"));
             node.pass(Duration.ofMillis(1100));
         }
-        assertThat(node.snapshot().why()).contains("cannot be raised");
+        assertThat(node.snapshot().why()).contains("cannot be assigned");
     }
 
     @Test

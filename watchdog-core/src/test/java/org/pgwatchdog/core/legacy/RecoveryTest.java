@@ -32,8 +32,10 @@ final class RecoveryTest {
         assertThat(effects.stream().noneMatch(LegacyEffect.Answer.class::isInstance)).isTrue();
         assertThat(answeredKind(node.request(START))).isEqualTo(PacketKind.NODE_FAILED);
         assertThat(answeredKind(node.happen(drained(true)))).isEqualTo(PacketKind.NODE_READY);
-        assertThat(ordered(node, RecoveryPhase.START, false)).contains("in progress", "a peer");
-        assertThat(ordered(node, RecoveryPhase.END, false)).contains("end it there", "--force");
+        assertThat(ordered(node, RecoveryPhase.START, false))
+                .contains("in progress", "an unidentified node");
+        assertThat(ordered(node, RecoveryPhase.END, false))
+                .contains("end it on that node", "--force");
         assertThat(node.snapshot().recovery()).isTrue();
         assertThat(answeredKind(node.request(END))).isEqualTo(PacketKind.NODE_READY);
         assertThat(node.snapshot().recovery()).isFalse();
@@ -101,7 +103,7 @@ final class RecoveryTest {
         node.answer(3, PacketKind.START_RECOVERY, FAILED);
         assertThat(reply(node))
                 .startsWith("failed: ")
-                .contains("host2", "another online recovery", "host3", "did not leave");
+                .contains("host2", "another online recovery", "host3", "did not disconnect");
         assertThat(node.isAsking(1, PacketKind.END_RECOVERY)).isTrue();
         assertThat(node.isAsking(2, PacketKind.END_RECOVERY)).isFalse();
         assertThat(node.isAsking(3, PacketKind.END_RECOVERY)).isTrue();

@@ -106,7 +106,7 @@ final class JoiningANativeClusterTest {
                 .anyMatch(effect ->
                         effect instanceof Effect.ControlReply(_, boolean done, String text)
                                 && !done
-                                && text.contains("restart pgpool there"));
+                                && text.contains("restart Pgpool-II on that host"));
     }
 
     @Test

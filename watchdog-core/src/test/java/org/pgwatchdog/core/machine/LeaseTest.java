@@ -206,10 +206,11 @@ final class LeaseTest {
     void aLeaseMustBeShorterThanTheDeadtime() {
         assertThatThrownBy(() ->
                         new WatchdogConfig.Lease(Duration.ofSeconds(3), Duration.ofSeconds(3)))
-                .hasMessageContaining("vip_lease (3000 ms) < deadtime (3000 ms) does not hold");
+                .hasMessageContaining(
+                        "vip_lease (3000 ms) must be shorter than the deadtime (3000 ms)");
         assertThatThrownBy(() ->
                         new WatchdogConfig.Lease(Duration.ofMillis(100), Duration.ofSeconds(3)))
-                .hasMessageContaining("200 ms <= vip_lease does not hold");
+                .hasMessageContaining("vip_lease must be at least 200 ms");
         assertThat(WatchdogConfig.Lease.of(Duration.ofMillis(500)).beaconInterval())
                 .isEqualTo(Duration.ofMillis(100));
     }

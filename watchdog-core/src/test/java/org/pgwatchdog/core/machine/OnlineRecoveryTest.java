@@ -164,7 +164,7 @@ final class OnlineRecoveryTest {
         id = node.idOf(2, PeerMessageType.ONLINE_RECOVERY);
         node.pass(Duration.ofSeconds(5));
         List<Effect> late = node.hear(2, id, PeerMessageType.REJECT);
-        assertThat(reply(8, late)).contains("did not leave");
+        assertThat(reply(8, late)).contains("did not disconnect");
         assertThat(sentTo(0, late)).isEqualTo("r");
         assertThat(sentTo(2, late)).isEqualTo("r");
     }
@@ -178,7 +178,7 @@ final class OnlineRecoveryTest {
         node.hear(0, id, PeerMessageType.ACCEPT);
         assertThat(reply(7, node.hear(2, 70, PeerMessageType.GOING_DOWN)))
                 .startsWith("done: ")
-                .contains("lost meanwhile: node 2");
+                .contains("nodes lost in the meantime: node 2");
     }
 
     @Test
@@ -201,7 +201,7 @@ final class OnlineRecoveryTest {
         node.hear(0, node.idOf(2, PeerMessageType.ONLINE_RECOVERY), PeerMessageType.ACCEPT);
         assertThat(reply(9, node.happen(order(9, RecoveryPhase.END)))).contains("try again");
         assertThat(reply(8, node.pass(ForwardedRequests.FORWARD_TIMEOUT.plusSeconds(1))))
-                .startsWith("failed: no answer of node 2");
+                .startsWith("failed: no answer from node 2");
     }
 
     @Test

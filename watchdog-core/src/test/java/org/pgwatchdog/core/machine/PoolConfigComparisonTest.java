@@ -69,7 +69,7 @@ final class PoolConfigComparisonTest {
     void everyDifferenceIsReportedByNameWithBothValues() {
         for (String key : COMPARED) {
             assertThat(PoolConfigComparison.differences(settings(key, 1), settings(key, 2)))
-                    .containsExactly(key + " is 2, here 1");
+                    .containsExactly(key + " is 2, but the leader has 1");
             assertThat(PoolConfigComparison.differences(settings(key, 1), settings(key, 1)))
                     .isEmpty();
         }
@@ -114,10 +114,12 @@ final class PoolConfigComparisonTest {
                 .isEmpty();
         assertThat(PoolConfigComparison.differences(ours, backends("db:5432", "db3:5434")))
                 .containsExactly(
-                        "backend_hostname1 is db3, here db2", "backend_port1 is 5434, here 5433");
+                        "backend_hostname1 is db3, but the leader has db2",
+                        "backend_port1 is 5434, but the leader has 5433");
         assertThat(PoolConfigComparison.differences(ours, backends("other:5432")))
                 .containsExactly(
-                        "it has 1 backends, here 2", "backend_hostname0 is other, here db");
+                        "it has 1 backends, but the leader has 2",
+                        "backend_hostname0 is other, but the leader has db");
     }
 
     @Test
@@ -125,7 +127,7 @@ final class PoolConfigComparisonTest {
         assertThat(
                         PoolConfigComparison.differences(
                                 config(List.of(), BACKENDS, 3), config(List.of(), BACKENDS, 2)))
-                .containsExactly("it has 2 watchdog nodes, here 3");
+                .containsExactly("it has 2 watchdog nodes, but the leader has 3");
     }
 
     @Test
@@ -134,7 +136,10 @@ final class PoolConfigComparisonTest {
         assertThat(warnings(SoloNode.leaderOfNatives().hear(0, 60, reported)))
                 .singleElement()
                 .asString()
-                .contains("\"n0\"", "max_pool is 7, here 4", "backend_port1 is 5433, here 5432");
+                .contains(
+                        "\"n0\"",
+                        "max_pool is 7, but the leader has 4",
+                        "backend_port1 is 5433, but the leader has 5432");
         assertThat(warnings(SoloNode.standbyOfNative().hear(0, 60, reported))).isEmpty();
     }
 

@@ -113,7 +113,8 @@ final class VipFailureTest {
 
     private static boolean tells(List<Effect> effects) {
         return effects.stream()
-                .anyMatch(effect -> effect.toString().contains("no node can raise the virtual IP"));
+                .anyMatch(
+                        effect -> effect.toString().contains("no node can assign the virtual IP"));
     }
 
     /// The priority that the node reports when it is asked.

@@ -67,7 +67,7 @@ public final class HeartbeatCodec {
                 throw new ProtocolException(
                         "heartbeat from \""
                                 + heartbeat.from()
-                                + "\": authentication failed, the digest does not fit wd_authkey");
+                                + "\": authentication failed, the digest does not match wd_authkey");
             }
         }
         return heartbeat;
@@ -93,7 +93,7 @@ public final class HeartbeatCodec {
             }
         }
         throw new ProtocolException(
-                "heartbeat of " + datagram.length + " bytes: the " + field + " has no end");
+                "heartbeat of " + datagram.length + " bytes: the " + field + " is not terminated");
     }
 
     private static String signedText(Heartbeat heartbeat) {

@@ -102,7 +102,7 @@ public record JsonObject(List<Member> members) implements JsonValue {
         List<T> all = new ArrayList<>();
         for (JsonValue element : array(key, lengthMax)) {
             if (!(element instanceof JsonObject object)) {
-                throw new JsonException(key + " holds something else than objects");
+                throw new JsonException(key + " contains elements that are not objects");
             }
             all.add(reader.apply(object));
         }

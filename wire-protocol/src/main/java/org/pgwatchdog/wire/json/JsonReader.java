@@ -32,7 +32,7 @@ public final class JsonReader {
         if (parse(document) instanceof JsonObject object) {
             return object;
         }
-        throw new JsonException("the JSON document is no object");
+        throw new JsonException("the JSON document is not an object");
     }
 
     /// Parses a document.
@@ -57,7 +57,7 @@ public final class JsonReader {
         }
         JsonValue value = value(0);
         if (peekToken() != END) {
-            throw broken("something follows the JSON document");
+            throw broken("unexpected data after the JSON document");
         }
         return value;
     }
@@ -77,7 +77,7 @@ public final class JsonReader {
             case 't' -> word("true", new JsonValue.Truth(true));
             case 'f' -> word("false", new JsonValue.Truth(false));
             case 'n' -> word("null", new JsonValue.Null());
-            case END -> throw broken("JSON ends too early");
+            case END -> throw broken("unexpected end of JSON");
             default -> {
                 if (first == '-' || isDigit(first)) {
                     yield number();
@@ -129,7 +129,7 @@ public final class JsonReader {
     private JsonValue word(String word, JsonValue value) {
         for (int index = 0; index < word.length(); index++) {
             if (peek() != word.charAt(index)) {
-                throw broken("unknown word in JSON");
+                throw broken("invalid token in JSON");
             }
             position++;
         }
@@ -183,7 +183,7 @@ public final class JsonReader {
         position = plainEnd(start);
         String text = peek() == '\\' ? escapedString(start) : plainString(start, isName);
         if (peek() != '"') {
-            throw broken("string without an end in JSON");
+            throw broken("unterminated string in JSON");
         }
         if (position - start > ProtocolLimits.JSON_STRING_LENGTH_MAX) {
             throw broken("string of " + (position - start) + " bytes in JSON");
@@ -223,7 +223,7 @@ public final class JsonReader {
             int escape = peek();
             position++;
             switch (escape) {
-                case END -> throw broken("string without an end in JSON");
+                case END -> throw broken("unterminated string in JSON");
                 case 'b' -> text.write('\b');
                 case 'f' -> text.write('\f');
                 case 'n' -> text.write('\n');

@@ -101,7 +101,8 @@ public final class JsonWriter {
     /// Closes what was opened last.
     public JsonWriter end() {
         if (first) {
-            throw new IllegalStateException("an empty JSON object or array crashes native nodes");
+            throw new IllegalStateException(
+                    "an empty JSON object or array crashes the built-in watchdog");
         }
         put((arrays & 1) == 1 ? ']' : '}');
         arrays >>>= 1;

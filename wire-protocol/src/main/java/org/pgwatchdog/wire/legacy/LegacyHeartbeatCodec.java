@@ -71,8 +71,7 @@ public final class LegacyHeartbeatCodec {
                     throw new ProtocolException(
                             "authentication of \""
                                     + heartbeat.from()
-                                    + "\" failed, the hash does not fit wd_authkey by "
-                                    + "wd_auth_method");
+                                    + "\" failed, the hash does not match wd_authkey and wd_auth_method");
                 }
             }
         } catch (ProtocolException | IllegalArgumentException e) {

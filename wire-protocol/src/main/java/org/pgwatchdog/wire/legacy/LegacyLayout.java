@@ -95,7 +95,8 @@ final class LegacyLayout {
                 return utf8(ByteBuffer.wrap(bytes, offset, index - offset), field);
             }
         }
-        throw new ProtocolException("the " + field + " has no end within " + size + " bytes");
+        throw new ProtocolException(
+                "the " + field + " is not terminated within " + size + " bytes");
     }
 
     private static String utf8(ByteBuffer bytes, String field) {

@@ -66,6 +66,6 @@ public final class BackendStatusPayload {
         if (code instanceof JsonValue.Whole(long value) && value >= 0 && value <= 3) {
             return BackendState.fromCode((int) value).orElseThrow();
         }
-        throw new JsonException("BackendNodeStatusList holds something else than 0, 1, 2 and 3");
+        throw new JsonException("BackendNodeStatusList contains values other than 0, 1, 2 and 3");
     }
 }

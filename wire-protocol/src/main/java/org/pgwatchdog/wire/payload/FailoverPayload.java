@@ -101,10 +101,11 @@ public final class FailoverPayload {
         List<Integer> backendIds = new ArrayList<>(ids.size());
         for (JsonValue id : ids) {
             if (!(id instanceof JsonValue.Whole(long value))) {
-                throw new JsonException(NODE_IDS + " holds something else than integers");
+                throw new JsonException(NODE_IDS + " contains values that are not integers");
             }
             if (value != (int) value) {
-                throw new JsonException(NODE_IDS + " holds " + value + ", which is no backend id");
+                throw new JsonException(
+                        NODE_IDS + " contains " + value + ", which is not a backend id");
             }
             backendIds.add((int) value);
         }

@@ -74,7 +74,7 @@ public final class PcpAnswerReader {
             throw new ProtocolException(
                     "PCP packet "
                             + frame
-                            + " is no answer to request "
+                            + " is not an answer to request "
                             + PcpType.shown(PcpType.of(asked)));
         }
         return understand(frame);
@@ -130,7 +130,8 @@ public final class PcpAnswerReader {
                     PcpRequest.NotServed _,
                     PcpRequest.Malformed _,
                     PcpRequest.Unknown _ ->
-                    throw new ProtocolException("PCP packet " + frame + " answers nothing");
+                    throw new ProtocolException(
+                            "PCP packet " + frame + " was received without a request");
         };
     }
 
@@ -146,7 +147,8 @@ public final class PcpAnswerReader {
 
     private static PcpAnswer accepted(List<String> texts) {
         if (texts.equals(List.of(FAILED))) {
-            return failure("command failed", Optional.of("pgpool's log says why"));
+            return failure(
+                    "command failed", Optional.of("see the log of Pgpool-II for the reason"));
         }
         only(COMPLETE, texts);
         return new PcpAnswer.Accepted();
@@ -273,7 +275,7 @@ public final class PcpAnswerReader {
     private PcpAnswer list() {
         if (announced != records) {
             throw new ProtocolException(
-                    "PCP list with " + records + " records, announced were " + announced);
+                    "PCP list with " + records + " records, but " + announced + " were announced");
         }
         return asked instanceof PcpRequest.GetNodes
                 ? new PcpAnswer.Nodes(nodes)

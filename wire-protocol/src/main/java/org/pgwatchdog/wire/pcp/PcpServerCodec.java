@@ -173,7 +173,7 @@ public record PcpServerCodec(PcpNode.Layout layout) {
             List<String> texts = PcpTexts.read(payload);
             return texts.size() == 2
                     ? new PcpRequest.Login(texts.get(0), texts.get(1))
-                    : new PcpRequest.Malformed(PcpType.LOGIN, "not user and digest");
+                    : new PcpRequest.Malformed(PcpType.LOGIN, "expected a user name and a digest");
         } catch (ProtocolException | IllegalArgumentException unusable) {
             return new PcpRequest.Malformed(PcpType.LOGIN, String.valueOf(unusable.getMessage()));
         }
@@ -187,7 +187,7 @@ public record PcpServerCodec(PcpNode.Layout layout) {
         }
         boolean switchover = blank + 2 < payload.length && payload[blank + 2] == 's';
         if (blank == 0) {
-            return new PcpRequest.Malformed(type, "a promotion of no node");
+            return new PcpRequest.Malformed(type, "a promotion request without a node");
         }
         return new PcpRequest.Promote(id(payload), switchover, type == PcpType.PROMOTE_GRACEFULLY);
     }

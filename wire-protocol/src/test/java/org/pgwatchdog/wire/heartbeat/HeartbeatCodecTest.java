@@ -153,11 +153,11 @@ class HeartbeatCodecTest {
         byte[] endless = codec("k").encode(HEARTBEAT, HeartbeatLayout.HOST_254);
         Arrays.fill(endless, 0, 254, (byte) 'x');
         assertThatThrownBy(() -> codec("").decode(endless))
-                .hasMessageContaining("the host name has no end");
+                .hasMessageContaining("the host name is not terminated");
         byte[] noDigestEnd = codec("k").encode(HEARTBEAT, HeartbeatLayout.HOST_254);
         noDigestEnd[344] = '0';
         assertThatThrownBy(() -> codec("k").decode(noDigestEnd))
-                .hasMessageContaining("the digest has no end");
+                .hasMessageContaining("the digest is not terminated");
     }
 
     @Test

@@ -95,7 +95,7 @@ class IpcServerCodecTest {
                 "d|{\"DataRequestType\":\"x\"}|DataRequestType is not BackendStatus",
                 "r|{\"Function\":\"x\"}|unknown online recovery Function",
                 "c|{\"nArgs\":0}|the key Command is missing",
-                "f|[]|the JSON document is no object",
+                "f|[]|the JSON document is not an object",
                 "0|{}|unknown IPC command type",
                 "s|{}|unknown IPC command type",
                 "q|{}|unknown IPC command type",

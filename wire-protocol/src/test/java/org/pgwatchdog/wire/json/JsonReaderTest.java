@@ -119,7 +119,7 @@ class JsonReaderTest {
     @ParameterizedTest
     @ValueSource(strings = {"[1]", "7", "\"x\"", "null", "true"})
     void aDocumentOfAnotherKindIsNoObject(String text) {
-        assertThatThrownBy(() -> object(text)).hasMessage("the JSON document is no object");
+        assertThatThrownBy(() -> object(text)).hasMessage("the JSON document is not an object");
     }
 
     @ParameterizedTest

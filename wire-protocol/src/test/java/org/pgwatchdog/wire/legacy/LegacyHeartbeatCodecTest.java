@@ -61,7 +61,7 @@ class LegacyHeartbeatCodecTest {
         byte[] endless = codec("", AuthMethod.MD5).encode(HEARTBEAT);
         Arrays.fill(endless, 0, 128, (byte) 'x');
         assertThatThrownBy(() -> codec("", AuthMethod.MD5).decode(endless))
-                .hasMessage("legacy heartbeat: the host name has no end within 128 bytes");
+                .hasMessage("legacy heartbeat: the host name is not terminated within 128 bytes");
     }
 
     @Test

@@ -144,7 +144,7 @@ class LegacyPacketCodecTest {
         assertThat(changed(PacketKind.UNLOCK_REQUEST, 8, 5)).isEqualTo("lock 5 is not within 0..4");
         byte[] endless = request(PacketKind.INFO_REQ);
         java.util.Arrays.fill(endless, 172, 300, (byte) 'x');
-        assertThat(reason(endless)).isEqualTo("the delegate_IP has no end within 128 bytes");
+        assertThat(reason(endless)).isEqualTo("the delegate_IP is not terminated within 128 bytes");
     }
 
     @Test

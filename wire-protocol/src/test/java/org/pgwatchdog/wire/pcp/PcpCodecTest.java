@@ -231,7 +231,7 @@ class PcpCodecTest {
         assertThatThrownBy(() -> PcpVectors.answer(ALL_NODES, List.of(one, two.get(1), two.get(2))))
                 .hasMessageContaining("more records than announced");
         assertThatThrownBy(() -> PcpVectors.answer(ALL_NODES, List.of(one, two.getLast())))
-                .hasMessageContaining("0 records, announced were 1");
+                .hasMessageContaining("0 records, but 1 were announced");
         assertThatThrownBy(() -> PcpVectors.answer(ALL_NODES, List.of(one, one)))
                 .hasMessageContaining("announced twice");
     }

@@ -264,9 +264,9 @@ class PeerMessageCodecTest {
     @ValueSource(chars = {'A', 'I', 'M', 'Z', 'd', 'D', 'f', '-', 'r', '!'})
     void whatCrashesNativesIsOnlyMalformedHere(char type) {
         assertThat(reason(type, "{}")).contains("missing");
-        assertThat(reason(type, "[]")).isEqualTo("the JSON document is no object");
+        assertThat(reason(type, "[]")).isEqualTo("the JSON document is not an object");
         assertThat(reason(type, "")).isEqualTo("the payload is empty");
-        assertThat(reason(type, "{\"State\":")).contains("JSON ends too early at offset 9");
+        assertThat(reason(type, "{\"State\":")).contains("unexpected end of JSON at offset 9");
         assertThat(reason(type, "[".repeat(100_000))).contains("nested deeper");
     }
 

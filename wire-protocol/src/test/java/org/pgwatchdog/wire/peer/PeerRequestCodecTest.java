@@ -77,8 +77,8 @@ final class PeerRequestCodecTest {
                 "{\"Function\":\"FAILBACK_REQUEST\",\"NodeCount\":1}|the key NodeIdList is missing",
                 "{\"Function\":\"FAILBACK_REQUEST\",\"NodeCount\":2,\"NodeIdList\":[1]}|NodeCoun"
                         + "t is 2 but NodeIdList has 1",
-                "{\"Function\":\"FAILBACK_REQUEST\",\"NodeCount\":1,\"NodeIdList\":[\"1\"]}|Node"
-                        + "IdList holds something else than integers",
+                "{\"Function\":\"FAILBACK_REQUEST\",\"NodeCount\":1,\"NodeIdList\":[\"1\"]}|NodeIdList"
+                        + " contains values that are not integers",
             })
     void badFailoverRequestsAreMalformed(String json, String reason) {
         assertThat(reason('f', json)).isEqualTo(reason);
@@ -128,8 +128,8 @@ final class PeerRequestCodecTest {
             delimiter = '|',
             value = {
                 "{\"BackendNodeStatusList\":[],\"PrimaryNodeId\":0}|BackendNodeStatusList is empty",
-                "{\"BackendNodeStatusList\":[1,4],\"PrimaryNodeId\":0}|BackendNodeStatusList hol"
-                        + "ds something else than 0, 1, 2 and 3",
+                "{\"BackendNodeStatusList\":[1,4],\"PrimaryNodeId\":0}|BackendNodeStatusList"
+                        + " contains values other than 0, 1, 2 and 3",
                 "{\"BackendNodeStatusList\":[1]}|the key PrimaryNodeId is missing",
                 "{\"BackendNodeStatusList\":[1],\"PrimaryNodeId\":128}|PrimaryNodeId 128 is not "
                         + "within -2..127",
@@ -194,8 +194,8 @@ final class PeerRequestCodecTest {
                 "{\"Command\":\"X\",\"nArgs\":1}|the key argument_list is missing",
                 "{\"Command\":\"X\",\"nArgs\":2,\"argument_list\":[{\"arg_name\":\"a\",\"arg_val"
                         + "ue\":\"b\"}]}|nArgs is 2 but argument_list has 1",
-                "{\"Command\":\"X\",\"nArgs\":1,\"argument_list\":[7]}|argument_list holds somet"
-                        + "hing else than objects",
+                "{\"Command\":\"X\",\"nArgs\":1,\"argument_list\":[7]}|argument_list"
+                        + " contains elements that are not objects",
                 "{\"Command\":\"X\",\"nArgs\":1,\"argument_list\":[{\"arg_name\":\"a\"}]}|the ke"
                         + "y arg_value is missing",
                 "{\"Command\":\"X\",\"nArgs\":1,\"argument_list\":[{\"arg_name\":\"a234567890123"

@@ -128,7 +128,7 @@ public final class InstanceMetadata {
         }
         try {
             if (!fetching.tryLock(Math.max(1, end - System.nanoTime()), TimeUnit.NANOSECONDS)) {
-                return fault(FaultKind.TIMED_OUT, path, "", "another request hangs");
+                return fault(FaultKind.TIMED_OUT, path, "", "another request has not finished");
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -175,7 +175,7 @@ public final class InstanceMetadata {
     private ApiResult<String> interruptibly(
             String verb, String path, String header, String value, long end) {
         if (Thread.currentThread().isInterrupted()) {
-            return fault(FaultKind.TIMED_OUT, path, "", "no time was left for it");
+            return fault(FaultKind.TIMED_OUT, path, "", "no time was left for the request");
         }
         return Task.startOnVirtualThread(
                         "aws-metadata", () -> answerOnce(verb, path, header, value, end))
@@ -186,7 +186,7 @@ public final class InstanceMetadata {
             String verb, String path, String header, String value, long end) {
         long left = Math.min(REQUEST_MAX.toNanos(), end - System.nanoTime());
         if (left <= 0) {
-            return fault(FaultKind.TIMED_OUT, path, "", "no time was left for it");
+            return fault(FaultKind.TIMED_OUT, path, "", "no time was left for the request");
         }
         try {
             Answer answer =
@@ -221,7 +221,7 @@ public final class InstanceMetadata {
                 FaultKind.INVALID,
                 path,
                 "",
-                "what answers there is not the metadata service, perhaps a proxy");
+                "the response is not from the metadata service, but perhaps from a proxy");
     }
 
     private Answer exchange(String verb, String path, String header, String value, int millis)

@@ -45,7 +45,7 @@ final class Credentials implements AwsCredentialsProvider, AutoCloseable {
         long last = renewedAt.get();
         long now = System.nanoTime();
         if (now - last >= BETWEEN_RENEWALS.toNanos() && renewedAt.compareAndSet(last, now)) {
-            LOG.info("AWS refused the credentials; fetching them anew");
+            LOG.info("AWS refused the credentials; fetching them again");
             close();
         }
     }

@@ -58,7 +58,7 @@ public final class HostRegion {
     private static Optional<Region> region(String place, Optional<String> value) {
         Optional<String> text = value.map(String::strip).filter(some -> !some.isEmpty());
         if (text.isPresent() && !FORM.matcher(text.get()).matches()) {
-            LOG.warn("{} names no region such as us-east-1; not used: {}", place, text.get());
+            LOG.warn("{} is not a region name such as us-east-1; not used: {}", place, text.get());
             return Optional.empty();
         }
         return text.map(name -> new Region(name, place));

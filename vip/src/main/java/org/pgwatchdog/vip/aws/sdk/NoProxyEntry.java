@@ -41,8 +41,9 @@ final class NoProxyEntry {
         if (range.matches() && Integer.parseInt(range.group(5)) <= OCTETS * OCTET_BITS) {
             tell(
                     entry,
-                    "is for URLs with an address in that range, such as aws_endpoint_url_ec2; hosts with"
-                            + " a name go through the proxy unless their name is there too");
+                    "applies to URLs with an address in that range, such as"
+                            + " aws_endpoint_url_ec2; hosts with a name go through the proxy unless"
+                            + " their name is also listed");
             return Optional.of(addresses(range));
         }
         if (NAME.matcher(name).matches()) {
@@ -54,7 +55,8 @@ final class NoProxyEntry {
         }
         tell(
                 entry,
-                "matches no host: write names such as .amazonaws.com, without scheme, port and further *");
+                "matches no host: write names such as .amazonaws.com, without a scheme, a"
+                        + " port or an additional *");
         return Optional.empty();
     }
 

@@ -97,7 +97,9 @@ final class Proxies {
         } catch (IllegalArgumentException _) {
             // Logged below without the text, which may contain a password.
         }
-        LOG.warn("the proxy in the environment is no address such as http://proxy:3128; not used");
+        LOG.warn(
+                "the proxy in the environment is not an address such as"
+                        + " http://proxy:3128; not used");
         return Optional.empty();
     }
 

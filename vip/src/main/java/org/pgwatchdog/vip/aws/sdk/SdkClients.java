@@ -105,7 +105,8 @@ public final class SdkClients implements AwsClients {
                 rehearse(ec2Here);
             }
         } catch (IOException e) {
-            LOG.info("the calls of a takeover were not rehearsed: error={}", e.getMessage());
+            LOG.info(
+                    "the warm-up of the AWS calls for a takeover failed: error={}", e.getMessage());
         }
     }
 
@@ -118,7 +119,9 @@ public final class SdkClients implements AwsClients {
                     server.prepareReplaceRoute(route, terms)
                             .then(_ -> server.replaceRoute(route, terms));
             if (answer instanceof ApiResult.Failed<Unit>(ApiFault fault)) {
-                LOG.info("the calls of a takeover were not rehearsed: error={}", fault.text());
+                LOG.info(
+                        "the warm-up of the AWS calls for a takeover failed: error={}",
+                        fault.text());
                 return;
             }
             if (time.spent() || Thread.currentThread().isInterrupted()) {
