@@ -14,7 +14,8 @@ import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// The procedure of docs/major-upgrade.md, and then the failover slots of docs/logical-replication.md with a real subscriber.
+/// The upgrade of docs/major-upgrade.md, the failover slots of docs/logical-replication.md with a real subscriber, and the return to
+/// the old version.
 ///
 /// Debian 12 has no PostgreSQL 18. The property `itest.postgresql18` names the directory of an installation; without it,
 /// `micromamba` installs one from conda-forge.
@@ -23,7 +24,10 @@ class MajorUpgradeIT extends ProcedureScenario {
     private static final String PAGE = "major-upgrade.md";
     private static final String LOGICAL = "logical-replication.md";
     private static final String SUBSCRIBER =
-            "runuser -u postgres -- psql -XAt -v ON_ERROR_STOP=1 -p 5440 ";
+            "runuser -u postgres -- psql -XAt -v ON_ERROR_STOP=1 -h /run/postgresql -p 5440 ";
+
+    /// The number of rows that were acknowledged before `pg_upgradecluster` ran.
+    private int rowsOfVersion15;
 
     private static Path postgresql18() {
         Path prefix =
@@ -66,6 +70,7 @@ class MajorUpgradeIT extends ProcedureScenario {
         standbys().forEach(id -> cluster.type(id, PAGE, "Its port is needed for the new server."));
         cluster.awaitStatus(
                 status -> status.matches("(?s).*\n1 +pg2:5432 +down .*\n2 +pg3:5432 +down .*"));
+        rowsOfVersion15 = client.acknowledged().size();
         cluster.type(0, PAGE, "about the new data directory and systemd unit.");
         client.awaitWrite();
         cluster.type(0, PAGE, "for the query planner.");
@@ -75,7 +80,6 @@ class MajorUpgradeIT extends ProcedureScenario {
         cluster.awaitCluster(0);
         for (int id : cluster.backends()) {
             assertThat(cluster.sql(id, "SHOW server_version")).startsWith("18.");
-            cluster.sh(id, "pg_dropcluster 15 main");
         }
     }
 
@@ -106,6 +110,25 @@ class MajorUpgradeIT extends ProcedureScenario {
         cluster.sh(old, "systemctl kill -s KILL postgresql@18-main");
         cluster.awaitSuccessorOf(old);
         awaitCopiesOfTheSlot();
+    }
+
+    @Test
+    @Order(3)
+    void clusterReturnsToVersion15() {
+        cluster.sh(2, "pg_dropcluster --stop 18 subscriber");
+        cluster.type(0, PAGE, "suspend failover.");
+        typeOnAll(PAGE, "remove the new server.");
+        client.forget(client.acknowledged().stream().skip(rowsOfVersion15).toList());
+        typeOnAll(PAGE, "start the old server.");
+        cluster.type(0, PAGE, "resume failover.");
+        cluster.awaitCluster(0);
+        for (int id : cluster.backends()) {
+            assertThat(cluster.sql(id, "SHOW server_version")).startsWith("15.");
+        }
+        client.assertClusterIsSound();
+
+        cluster.sh(0, "systemctl kill -s KILL postgresql@15-main");
+        cluster.awaitSuccessorOf(0);
     }
 
     /// Also waits until the subscriber has every acknowledged row.
