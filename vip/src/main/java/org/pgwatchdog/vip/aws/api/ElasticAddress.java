@@ -26,6 +26,8 @@ public record ElasticAddress(
 
     /// The interface and instance that have it, for messages.
     public String holder() {
-        return free() ? "nobody" : interfaceId + (instanceId.isEmpty() ? "" : " of " + instanceId);
+        return free()
+                ? "no interface"
+                : interfaceId + (instanceId.isEmpty() ? "" : " of " + instanceId);
     }
 }
