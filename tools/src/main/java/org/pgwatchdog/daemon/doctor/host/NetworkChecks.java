@@ -48,7 +48,7 @@ record NetworkChecks(WatchdogSettings settings) {
                                     + node.wdPort()
                                     + "; if that node has been retired, remove it from the"
                                     + " configuration of all other nodes, because until then it counts for the"
-                                    + " quorum (docs/maintenance.md)");
+                                    + " quorum (docs/hosts.md)");
             case TcpProbe.Silent(var limit) ->
                     fail(
                             where
