@@ -482,7 +482,7 @@ public final class Lease {
             return "the witness store";
         }
         SortedSet<NodeId> recent = questions.recentSupporters();
-        return recent.isEmpty() ? "nobody" : "nodes " + recent;
+        return recent.isEmpty() ? "no node" : "nodes " + recent;
     }
 
     /// Records a newly gained lease, and sends the next beacon when it is due.
