@@ -111,7 +111,7 @@ class RouteConditionsTest {
     void whatMayNotBeSwitchedOffIsToldOf() {
         aws.denials().deny(FaultMatch.action("ec2:ModifyNetworkInterfaceAttribute").on(FIRST));
         assertThat(unmet(true).getFirst().text())
-                .startsWith("[11] the source/destination check of " + FIRST + " drops answers");
+                .startsWith("[11] the source/destination check of " + FIRST + " drops replies");
         assertThat(checks()).containsExactly(true, false);
     }
 }
