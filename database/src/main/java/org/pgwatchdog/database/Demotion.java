@@ -32,15 +32,15 @@ final class Demotion {
     /// How long to wait for the restarted standby to accept connections. Its startup continues after this time.
     private static final Duration START_MAX = Duration.ofSeconds(30);
 
-    private final BootClockTimer alarm;
+    private final BootClockTimer timer;
     private final ServerList list;
 
     /// Creates the demotion procedure for the servers of one fence.
     ///
-    /// @param alarm wakes the thread that suspends servers
+    /// @param timer wakes the thread that suspends servers
     /// @param list the servers that must not start as primaries again
-    Demotion(BootClockTimer alarm, ServerList list) {
-        this.alarm = alarm;
+    Demotion(BootClockTimer timer, ServerList list) {
+        this.timer = timer;
         this.list = list;
     }
 
@@ -158,7 +158,7 @@ final class Demotion {
     /// @param mark makes the server start as a standby next time
     private Outcome kill(FencedServer server, Postmaster primary, Change mark) {
         server.ban(primary);
-        alarm.wake();
+        timer.wake();
         // A server that exits by itself in the meantime is never reported as suspended.
         if (!Timeouts.await(
                 SUSPENSION_MAX, () -> server.stands() || !ProcessStat.isAlive(primary))) {

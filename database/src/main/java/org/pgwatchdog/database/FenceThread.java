@@ -27,16 +27,16 @@ final class FenceThread {
 
     private final List<FencedServer> servers;
     private final Permit permit;
-    private final BootClockTimer alarm;
+    private final BootClockTimer timer;
     private final Runnable ended;
     private final Thread thread = new Thread(this::run, "primary-fence");
     private volatile boolean closed;
 
     /// @param ended called when the permit has ended and the known primaries are suspended; must not wait
-    FenceThread(List<FencedServer> servers, Permit permit, BootClockTimer alarm, Runnable ended) {
+    FenceThread(List<FencedServer> servers, Permit permit, BootClockTimer timer, Runnable ended) {
         this.servers = List.copyOf(servers);
         this.permit = permit;
-        this.alarm = alarm;
+        this.timer = timer;
         this.ended = ended;
         thread.setDaemon(true);
     }
@@ -70,7 +70,7 @@ final class FenceThread {
             if (before && !permitted) {
                 ended.run();
             }
-            alarm.await(next, processes.calls());
+            timer.await(next, processes.calls());
         }
     }
 
@@ -79,7 +79,7 @@ final class FenceThread {
     /// @return whether it has ended
     boolean end() {
         closed = true;
-        alarm.wake();
+        timer.wake();
         try {
             thread.join(END_MILLIS_MAX);
         } catch (InterruptedException _) {

@@ -6,15 +6,15 @@ final class Permit {
     /// Until something ends it.
     static final long ALWAYS = Long.MAX_VALUE;
 
-    private final BootClockTimer alarm;
+    private final BootClockTimer timer;
     private final PermitFile file;
     private volatile long end;
     private volatile int lapses;
 
-    /// @param alarm wakes the thread that acts when the permit ends
+    /// @param timer wakes the thread that acts when the permit ends
     /// @param file has the permit for the guard and the next process
-    Permit(BootClockTimer alarm, PermitFile file, long end) {
-        this.alarm = alarm;
+    Permit(BootClockTimer timer, PermitFile file, long end) {
+        this.timer = timer;
         this.file = file;
         this.end = end;
     }
@@ -24,7 +24,7 @@ final class Permit {
     }
 
     boolean isValid() {
-        return alarm.now() < end;
+        return timer.now() < end;
     }
 
     /// Waits briefly until the guard and the next process can see the last renewal.
@@ -39,20 +39,20 @@ final class Permit {
 
     /// @param nanos the new end, on the clock of [System#nanoTime]
     void renew(long nanos) {
-        set(alarm.now() + nanos - System.nanoTime());
+        set(timer.now() + nanos - System.nanoTime());
     }
 
     /// The thread that acts need not know of a renewal, unless the permit has ended already or now ends earlier.
     synchronized void set(long newEnd) {
-        long now = alarm.now();
+        long now = timer.now();
         boolean lapsed = end <= now;
         if (lapsed && newEnd > now) {
             lapses++;
         }
         end = newEnd;
         file.write(newEnd);
-        if (lapsed || newEnd < alarm.time()) {
-            alarm.wake();
+        if (lapsed || newEnd < timer.time()) {
+            timer.wake();
         }
     }
 }

@@ -29,7 +29,7 @@ public final class PrimaryFence implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PrimaryFence.class);
 
     private final List<FencedServer> servers;
-    private final BootClockTimer alarm;
+    private final BootClockTimer timer;
     private final ServerList list;
     private final Permit permit;
     private final RoleMonitor lookout;
@@ -68,19 +68,19 @@ public final class PrimaryFence implements AutoCloseable {
                                         server.backend(),
                                         new DataDirectory(server.dataDirectory())))
                         .toList();
-        this.alarm = new BootClockTimer();
+        this.timer = new BootClockTimer();
         this.list = ServerList.open(stateDirectory);
-        long now = alarm.now();
+        long now = timer.now();
         PermitFile.Last last = PermitFile.last(stateDirectory);
         long end = firstEnd(last, list, now);
         if (last.end() <= now || last.end() == Permit.ALWAYS) {
             // The last permit has expired or was unlimited, so a primary may have been replaced.
             list.lapse();
         }
-        this.permit = new Permit(alarm, PermitFile.open(stateDirectory, end, now), end);
-        this.retirement = new Demotion(alarm, list);
-        this.lookout = new RoleMonitor(this.servers, permit, alarm, list, retirement, listener);
-        this.thread = new FenceThread(this.servers, permit, alarm, lookout::hurry);
+        this.permit = new Permit(timer, PermitFile.open(stateDirectory, end, now), end);
+        this.retirement = new Demotion(timer, list);
+        this.lookout = new RoleMonitor(this.servers, permit, timer, list, retirement, listener);
+        this.thread = new FenceThread(this.servers, permit, timer, lookout::hurry);
         this.guardArguments =
                 GuardProcess.arguments(
                         stateDirectory,
@@ -159,7 +159,7 @@ public final class PrimaryFence implements AutoCloseable {
             changed |= server.allow(backends.contains(server.backend()));
         }
         if (changed) {
-            alarm.wake();
+            timer.wake();
             lookout.hurry();
         }
     }
@@ -275,7 +275,7 @@ public final class PrimaryFence implements AutoCloseable {
                             server.data().path());
                 }
             });
-            alarm.close();
+            timer.close();
         } else {
             LOG.error(
                     "the thread that suspends PostgreSQL has not stopped, so the fencing state is left unchanged");

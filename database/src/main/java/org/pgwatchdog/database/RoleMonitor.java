@@ -31,7 +31,7 @@ final class RoleMonitor {
 
     private final List<FencedServer> servers;
     private final Permit permit;
-    private final BootClockTimer alarm;
+    private final BootClockTimer timer;
     private final PrimaryFence.Listener listener;
     private final ServerList list;
     private final Demotion retirement;
@@ -50,19 +50,19 @@ final class RoleMonitor {
     private final Thread thread = new Thread(this::run, "primary-lookout");
     private volatile boolean closed;
 
-    /// @param alarm wakes the thread that suspends
+    /// @param timer wakes the thread that suspends
     /// @param list gets the servers that run as primaries
     /// @param retirement ends suspended servers that somebody wants to stop
     RoleMonitor(
             List<FencedServer> servers,
             Permit permit,
-            BootClockTimer alarm,
+            BootClockTimer timer,
             ServerList list,
             Demotion retirement,
             PrimaryFence.Listener listener) {
         this.servers = List.copyOf(servers);
         this.permit = permit;
-        this.alarm = alarm;
+        this.timer = timer;
         this.list = list;
         this.retirement = retirement;
         this.listener = listener;
@@ -125,7 +125,7 @@ final class RoleMonitor {
         try {
             changed = server.look();
             if (changed) {
-                alarm.wake();
+                timer.wake();
                 server.primary().ifPresent(it -> ExitWatch.start(it, () -> !closed, this::hurry));
             }
             changed |= hasFollowedAnother(server);
