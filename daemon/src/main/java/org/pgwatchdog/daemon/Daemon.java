@@ -394,7 +394,7 @@ public final class Daemon {
                 comesBack
                         ? new Event.RestartRequested(reason)
                         : new Event.ShutdownRequested(reason))) {
-            end(1, "the core takes no more events");
+            end(1, "the core no longer accepts events");
         }
     }
 

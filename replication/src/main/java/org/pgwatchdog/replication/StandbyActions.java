@@ -188,7 +188,7 @@ final class StandbyActions {
         }
         if (toldSource != primary && !(before.managed() && before.source() == primary)) {
             toldSource = primary;
-            tell(false, "is told to follow backend " + primary);
+            tell(false, "is being reconfigured to follow backend " + primary);
         }
         unlessOutdated(
                 basis,

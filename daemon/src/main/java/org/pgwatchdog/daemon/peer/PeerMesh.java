@@ -200,7 +200,8 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
                 rpc.ask(peer, question, limit, answer);
             } else {
                 answer.completeExceptionally(
-                        new IOException("no peer when this node started; restart it"));
+                        new IOException(
+                                "it was not a peer when this node started; restart this node"));
             }
         });
         return answer.orTimeout(2 * limit.toMillis(), TimeUnit.MILLISECONDS);
@@ -499,7 +500,7 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
         if (repeats.admit("replaced " + peer.id()).isPresent()) {
             LOG.info(
                     "node {} \"{}:{}\" did not answer on the connection in use, but accepts a new one, which is used from now"
-                            + " on; if this comes often, packets are lost on the way, or a firewall forgets connections",
+                            + " on; if this happens often, packets are being lost, or a firewall drops idle connections",
                     peer.id(),
                     peer.host(),
                     peer.pgpoolPort());
@@ -531,14 +532,14 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
 
     private void tell(Event event) {
         if (!callbacks.events().test(event)) {
-            LOG.debug("nobody takes {}", event);
+            LOG.debug("no handler accepted {}", event);
         }
     }
 
     private PeerLink link(NodeId peer) {
         PeerLink link = links.get(peer);
         if (link == null) {
-            throw new IllegalArgumentException("node " + peer + " is no configured peer");
+            throw new IllegalArgumentException("node " + peer + " is not a configured peer");
         }
         return link;
     }

@@ -81,7 +81,9 @@ public final class VoteStore implements AutoCloseable {
         if (!waiting.offer(record)) {
             sink.accept(
                     new Event.VotePersisted(
-                            record, false, WAITING_MAX + " records wait for the disk already"));
+                            record,
+                            false,
+                            WAITING_MAX + " records are already waiting to be written"));
             return;
         }
         if (writer == null) {
@@ -102,7 +104,7 @@ public final class VoteStore implements AutoCloseable {
         }
         last.interrupt();
         if (Waits.outlasts(last, CLOSE_TIMEOUT)) {
-            LOG.warn("the disk does not take the votes: file={}", file);
+            LOG.warn("could not write the votes file: file={}", file);
         }
     }
 

@@ -50,7 +50,7 @@ public final class VoteText {
             throw new IllegalArgumentException("it is not a votes file, or it is incomplete");
         }
         if (!checksum(form.group(1)).equals(form.group(7))) {
-            throw new IllegalArgumentException("its checksum does not fit");
+            throw new IllegalArgumentException("its checksum is wrong");
         }
         return new VoteRecord(
                 Long.parseLong(form.group(2)),

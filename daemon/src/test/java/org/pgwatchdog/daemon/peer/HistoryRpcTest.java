@@ -72,7 +72,7 @@ final class HistoryRpcTest extends MeshFixture {
         Side zero = side(0, "key");
         assertThatThrownBy(() -> answer(zero.mesh.ask(NodeId.of(77), new byte[0])))
                 .hasCauseInstanceOf(IOException.class)
-                .hasMessageContaining("no peer when this node started");
+                .hasMessageContaining("not a peer when this node started");
         assertThat(faults).isEmpty();
     }
 

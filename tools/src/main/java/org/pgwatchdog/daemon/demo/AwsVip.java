@@ -53,7 +53,7 @@ final class AwsVip implements DemoVip {
     @Override
     public List<String> settings(int node) {
         return List.of(
-                "# The address leads here in the stand-in only: nobody shall look for it elsewhere.",
+                "# This address exists only in the stand-in, so it must not be probed on the network.",
                 "vip_check_interval = '1h'",
                 "vip_method = 'command, aws_route_table'",
                 "delegate_ip = '" + ADDRESS + "'",

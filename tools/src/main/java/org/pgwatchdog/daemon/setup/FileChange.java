@@ -160,7 +160,7 @@ final class FileChange {
                             + Optional.ofNullable(failed.getReason())
                                     .orElse(failed.getClass().getSimpleName())
                             + writer.map(user -> "; setup writes it as user " + user.name())
-                                    .orElse("; setup needs the rights of root"),
+                                    .orElse("; run setup as root"),
                     failed);
         }
     }

@@ -63,7 +63,7 @@ final class OwnFile {
                 told.add(
                         now
                                 + ConfEdit.written(present.get().value())
-                                + " stays; setup would say "
+                                + " is kept; setup would write "
                                 + written);
             }
         }

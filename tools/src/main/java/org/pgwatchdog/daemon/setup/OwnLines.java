@@ -30,13 +30,13 @@ record OwnLines(Configuration conf, OwnFile own) {
         if (!configured.isEmpty() && conf.ownValue("hostname0").isEmpty()) {
             throw new SetupRefusal(
                     conf.poolFile()
-                            + " names the nodes already: "
+                            + " already lists the nodes: "
                             + String.join(", ", configured)
                             + "; leave --nodes out, or change them there");
         }
         if (asked.size() < 2) {
             throw new SetupRefusal(
-                    "--nodes names one host; a cluster has two or more, better three");
+                    "--nodes names one host, but a cluster needs at least two, and three are recommended");
         }
         String port = conf.text("port").orElse("9999");
         for (int id = 0; id < asked.size(); id++) {
@@ -74,8 +74,8 @@ record OwnLines(Configuration conf, OwnFile own) {
                     key,
                     yours.orElse(""),
                     yours.isPresent()
-                            ? "yours, from pgpool.conf: the leader runs it, once for the cluster"
-                            : "none; pgpool.conf has, or gets, pgwatchdog's hook there");
+                            ? "your command from pgpool.conf; the leader runs it once for the whole cluster"
+                            : "no command, because pgpool.conf uses this parameter for pgwatchdog's hook");
         }
     }
 
@@ -84,9 +84,9 @@ record OwnLines(Configuration conf, OwnFile own) {
         return conf.poolFile()
                 + " calls pgwatchdog in "
                 + key
-                + ", as on a host that has it already. But "
+                + ", as on a host that is already set up. But "
                 + conf.ownFile()
-                + " does not say what the leader is to run then: copy this file from such a host, or write "
+                + " does not define the command that the leader should run: copy this file from such a host, or write "
                 + key
                 + " into it ('' if another tool promotes)";
     }
@@ -94,7 +94,10 @@ record OwnLines(Configuration conf, OwnFile own) {
     /// Adds the lines that an old release's pgpool.conf requires.
     void release(SetupRequest request) {
         if (conf.isLegacy()) {
-            own.add("watchdog_protocol", "3", "the other nodes are watchdogs of 3.3 or 3.4");
+            own.add(
+                    "watchdog_protocol",
+                    "3",
+                    "the other nodes are built-in watchdogs of Pgpool-II 3.3 or 3.4");
         } else if (conf.converted().isPresent()) {
             String passwords = conf.text("pool_passwd").orElse("pool_passwd");
             own.add(
@@ -108,8 +111,7 @@ record OwnLines(Configuration conf, OwnFile own) {
                             own.add(
                                     key,
                                     value,
-                                    "what a missing line means to the native watchdogs of 4.2;"
-                                            + " the default changed in 4.3"));
+                                    "the default of the built-in watchdog in Pgpool-II 4.2; it changed in 4.3"));
         }
     }
 
@@ -131,7 +133,7 @@ record OwnLines(Configuration conf, OwnFile own) {
         own.add(
                 "bridge_pcp_host",
                 first.isEmpty() ? directory : first,
-                "where the local pgpool's PCP listens");
+                "the PCP address of the local Pgpool-II");
     }
 
     /// Adds a health check for managed mode, in which pgpool no longer checks the backends.
@@ -143,7 +145,10 @@ record OwnLines(Configuration conf, OwnFile own) {
                 conf.poolValue("health_check_period")
                         .filter(text -> !text.matches("0+[a-z]*"))
                         .orElse("5");
-        own.add("health_check_period", period, "pgwatchdog checks the backends, pgpool does not");
+        own.add(
+                "health_check_period",
+                period,
+                "pgwatchdog runs the health checks instead of Pgpool-II");
     }
 
     /// Adds the time limit for the leader's search for a primary. Pgpool's own limit becomes short
@@ -156,7 +161,7 @@ record OwnLines(Configuration conf, OwnFile own) {
             own.add(
                     key,
                     (isShortened ? conf.replaced(key) : conf.poolValue(key)).orElse("300"),
-                    "the leader's search after a failover; pgpool's own is short");
+                    "how long the leader searches for the primary after a failover; Pgpool-II's own search is short");
         }
     }
 }

@@ -92,7 +92,7 @@ record OwnNode(int id, String reason, boolean isWritten) {
             throw new SetupRefusal(
                     file + " cannot be read: " + unreadable.getClass().getSimpleName());
         }
-        throw new SetupRefusal(file + " has no number; write this node's into it");
+        throw new SetupRefusal(file + " does not contain a number; write this node's ID into it");
     }
 
     private static boolean isName(String node, String name) {

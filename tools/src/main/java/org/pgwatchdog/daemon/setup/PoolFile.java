@@ -25,9 +25,9 @@ final class PoolFile {
         host.pools().forEach(pool -> pool.conf().ifPresent(running::add));
         if (running.size() > 1) {
             throw new SetupRefusal(
-                    "several pgpools run here, with "
+                    "several instances of Pgpool-II are running on this host, with "
                             + String.join(", ", running.stream().map(Path::toString).toList())
-                            + "; say by -f FILE which is meant");
+                            + "; select one with -f FILE");
         }
         Optional<Path> named = named(request.root());
         Optional<Path> found = running.stream().findFirst().or(() -> named);
@@ -37,13 +37,12 @@ final class PoolFile {
             throw new SetupRefusal(
                     "the configuration of pgpool seems to be "
                             + CommandOutcome.printable(found.get().toString())
-                            + ", which is an unusual name; if that is right, confirm it by -f FILE");
+                            + ", which is an unusual name; if that is correct, confirm it with -f FILE");
         }
         return existing(
                 found.orElseThrow(() ->
                         new SetupRefusal(
-                                "this host has no pgpool.conf in the usual places; name it by -f FILE, or"
-                                        + " install Pgpool-II first")));
+                                "this host has no pgpool.conf in the usual places; specify it with -f FILE, or install Pgpool-II first")));
     }
 
     /// The running pgpool that uses `file`.

@@ -200,7 +200,7 @@ public final class Setup {
             own.add(
                     "bridge_pcp_user",
                     PcpLogin.USER,
-                    "how pgwatchdog tells the local pgpool what the cluster decided");
+                    "the login with which pgwatchdog applies the cluster's decisions to the local Pgpool-II");
             own.add("bridge_pcp_passfile", request.inHost(login.get().passfile()), "");
             lines.pcpHost();
         }
@@ -217,8 +217,7 @@ public final class Setup {
         if (!result.settings().replication().managed()
                 && needsPromotion(result.settings().bridge())) {
             notes.add(
-                    "there is no failover_command: when the primary fails, pgwatchdog promotes no standby. That is"
-                            + " right only if another tool does; with --manage-replication pgwatchdog does it itself");
+                    "there is no failover_command: when the primary fails, pgwatchdog promotes no standby. This is correct only if another tool promotes one. With --manage-replication, pgwatchdog performs the failover");
         }
         notes.addAll(host.ignoredPools());
         notes.forEach(note -> report.add("note: " + note));
@@ -313,7 +312,7 @@ public final class Setup {
     private void convert(String content) {
         report.add(
                 conf.readFile()
-                        + ": pgpool.conf under the names of today, for pgwatchdog; run setup again after"
+                        + ": pgpool.conf with the current parameter names, for pgwatchdog; run setup again after"
                         + " each change of pgpool.conf");
         addConverted(content);
     }
@@ -327,8 +326,7 @@ public final class Setup {
         key.addTo(own, secret()).ifPresent(files::add);
         if (key.value().isEmpty()) {
             notes.add(
-                    "there is no wd_authkey: whoever reaches the watchdog's port can take part. A cluster gets"
-                            + " one while all its nodes, natives too, are stopped: --authkey KEY, the same on all");
+                    "there is no wd_authkey: any host that can reach the watchdog port can join the cluster. To set a key, stop all nodes, including built-in watchdogs, and run setup with the same --authkey KEY on each");
         }
     }
 
@@ -346,7 +344,7 @@ public final class Setup {
         report.add("");
         if (isMoved) {
             report.add(
-                    written + ": its lines go to " + conf.ownFile() + ", and it is read no more");
+                    written + ": its lines go to " + conf.ownFile() + ", and it is no longer read");
         }
         report.add(
                 own.added().isEmpty()
@@ -377,8 +375,7 @@ public final class Setup {
                         || vip.methods().stream().anyMatch(WatchdogSettings.VipMethod::isAws);
         if (vip.delegateIp().isPresent() && changes.openTo(vip.delegateIp().get(), isTranslated)) {
             notes.add(
-                    "with listen_addresses as it was, pgpool refuses the clients of the virtual IP. With '*' it"
-                            + " answers in all networks of this host: pool_hba.conf and a firewall say to whom");
+                    "with the previous listen_addresses, Pgpool-II refuses the clients of the virtual IP. With '*', it listens on all networks of this host, so restrict access with pool_hba.conf and a firewall");
         }
         Path pcpConf = conf.poolFile().resolveSibling("pcp.conf");
         Optional<String> pcpLine =

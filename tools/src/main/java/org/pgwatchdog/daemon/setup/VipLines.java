@@ -19,7 +19,7 @@ record VipLines(Configuration conf, Host host, List<String> notes) {
         Optional<String> vip = asked.or(() -> conf.text("delegate_ip"));
         if (vip.isEmpty()) {
             notes.add(
-                    "there is no virtual IP: clients have to find the leader by themselves; --vip"
+                    "there is no virtual IP: clients must find the leader themselves; --vip"
                             + " ADDRESS sets one");
             return;
         }
@@ -31,20 +31,18 @@ record VipLines(Configuration conf, Host host, List<String> notes) {
                 host.networks().stream().filter(one -> one.contains(address)).findFirst();
         if (host.isOnEc2()) {
             notes.add(
-                    "this host is on Amazon EC2, where an address moves only if the VPC is told: choose"
-                            + " vip_method by docs/aws.md");
+                    "this host is on Amazon EC2, where an address can be moved only through the AWS API: choose a vip_method as described in docs/aws.md");
         }
         if (network.isEmpty() && !host.isOnEc2()) {
             notes.add(
                     vip.get()
-                            + " is in no network of this host: neighbours find it only if a router sends"
-                            + " it here");
+                            + " is in no network of this host: other hosts can reach it only if a router forwards it here");
         }
         String device = network.or(() -> host.networkOf(ownNode)).map(Network::device).orElse("lo");
         own.add(
                 "vip_method",
                 "address",
-                "pgwatchdog holds the address itself: no command, no sudo");
+                "pgwatchdog assigns the address itself, without commands or sudo");
         own.add(
                 "vip_interface",
                 device,
@@ -59,7 +57,7 @@ record VipLines(Configuration conf, Host host, List<String> notes) {
             own.add(
                     "vip_bound_to_process",
                     "on",
-                    "the address goes with the container, however that ends");
+                    "the address is removed whenever the container stops");
         }
     }
 
@@ -80,7 +78,7 @@ record VipLines(Configuration conf, Host host, List<String> notes) {
             throw new SetupRefusal(
                     "the virtual IP '"
                             + text
-                            + "' is no address, such as 192.0.2.10 or 2001:db8::10");
+                            + "' is not an IP address such as 192.0.2.10 or 2001:db8::10");
         }
     }
 }

@@ -27,12 +27,12 @@ record WitnessLines(Configuration conf, SetupRequest request, List<String> notes
             return;
         }
         if (conf.text(HALF_VOTES).isPresent()) {
-            own.require(HALF_VOTES, "off", "the witness store takes their place");
+            own.require(HALF_VOTES, "off", "the witness store replaces half votes");
         }
         notes.add(
-                "the witness store counts once both nodes run with it; pgwatchdog doctor tries it"
+                "the witness store takes effect when both nodes use it; pgwatchdog doctor tests it"
                         + (store.startsWith("s3:")
-                                ? ", and pgwatchdog iam-policy prints the rights that it needs"
+                                ? ", and pgwatchdog iam-policy prints the permissions that it needs"
                                 : ""));
     }
 }

@@ -526,7 +526,7 @@ class SetupCommandTest {
             assertThat(removal())
                     .as(mode)
                     .contains(
-                            "promotes no standby",
+                            "will not promote a standby",
                             "cp -p " + pool + ".before-pgwatchdog " + pool + " ");
         }
     }
@@ -579,7 +579,7 @@ class SetupCommandTest {
                 .startsWith("failover_command = '/mine'\nwd_priority = 7\n");
         assertThat(settings().bridge().commands().failover()).isEqualTo("/mine");
         assertThat(out.toString())
-                .contains(own + ":1: failover_command = '/mine' stays; setup would say");
+                .contains(own + ":1: failover_command = '/mine' is kept; setup would write");
     }
 
     @Test
@@ -622,7 +622,7 @@ class SetupCommandTest {
 
         assertThat(execute("--node-id", "1", "--nodes", "a,b")).isEqualTo(2);
         assertThat(err.toString())
-                .contains(pool + " names the nodes already: 192.0.2.6, 192.0.2.7");
+                .contains(pool + " already lists the nodes: 192.0.2.6, 192.0.2.7");
 
         assertThat(execute("--node-id", "1", "--vip", "192.0.2.300")).isEqualTo(2);
         assertThat(err.toString()).contains("delegate_ip = '192.0.2.300': is not valid");
@@ -694,7 +694,9 @@ class SetupCommandTest {
         write("proc/43/cmdline", "/opt/pgpool/bin/pgpool\0-f" + other + "\0");
         write("proc/43/cgroup", "0::/\n");
         assertThat(execute()).isEqualTo(2);
-        assertThat(err.toString()).contains("several pgpools run here").contains("-f FILE");
+        assertThat(err.toString())
+                .contains("several instances of Pgpool-II are running")
+                .contains("-f FILE");
 
         assertThat(execute("-f", other.toString())).as("%s", err).isZero();
 

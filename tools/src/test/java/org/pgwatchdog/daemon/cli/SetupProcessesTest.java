@@ -83,7 +83,7 @@ class SetupProcessesTest {
 
         assertThat(setup("--edit-pgpool")).isEqualTo(2);
 
-        assertThat(printed.toString()).contains("confirm it by -f FILE");
+        assertThat(printed.toString()).contains("confirm it with -f FILE");
         assertThat(other).hasContent(CONFIGURATION);
         assertThat(setup("--edit-pgpool", "-f", other.toString())).as("%s", printed).isZero();
     }
