@@ -18,8 +18,8 @@ notify_by_box() {
     esac
     notify_find_socket "$@" || return 0
     [ -e "$notify_socket" ] || [ ! -x "${notify_socket%/*}/" ] || notify_end 3 "no pgwatchdog answers on $notify_socket (No\
- such file or directory); start it (systemctl start pgwatchdog, or pgwatchdog run), or if it runs, try as root or as its\
- user. If this Pgpool-II uses its built-in watchdog again (use_watchdog = on), restore its original failover_command from\
+ such file or directory); start it (systemctl start pgwatchdog, or pgwatchdog run), or, if it is running, run this\
+ command as root or as the daemon's user. If this Pgpool-II uses its built-in watchdog again (use_watchdog = on), restore its original failover_command from\
  pgpool.conf.before-pgwatchdog"
     notify_put "$@" && notify_await || return 0
     notify_code='' notify_text=''

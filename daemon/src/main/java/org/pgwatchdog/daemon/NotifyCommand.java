@@ -81,7 +81,7 @@ final class NotifyCommand {
                 throw new IllegalArgumentException(
                         "the values have more than "
                                 + ControlLimits.REQUEST_LENGTH_MAX
-                                + " characters in all");
+                                + " characters in total");
             }
             return tell(words.socket(), request, words.waits(), out, err);
         } catch (IllegalArgumentException usage) {
