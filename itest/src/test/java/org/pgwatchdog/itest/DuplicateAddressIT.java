@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.cluster.ClusterNode;
 import org.pgwatchdog.itest.cluster.ClusterPlan;
@@ -16,6 +17,7 @@ import org.pgwatchdog.itest.net.Netns;
 
 /// A machine outside the cluster has the virtual IP, too.
 @RequiresHosts
+@Tag("night")
 class DuplicateAddressIT extends OwnClusterScenario {
     private static final String WARNING = "another machine also answers for the virtual IP";
 
