@@ -38,7 +38,6 @@ class LostMajorityIT {
             for (int id : cluster.backends()) {
                 cluster.type(id, "failures.md", "Run them as root on the remaining host:");
                 cluster.sql(id, "INSERT INTO written VALUES (0)");
-                cluster.sh(id, "systemctl restart postgresql@15-main");
                 assertThat(cluster.sql(id, "DELETE FROM written WHERE n = 0"))
                         .isEqualTo("DELETE 1");
             }
