@@ -18,6 +18,7 @@ import org.pgwatchdog.itest.net.Command;
 /// The README's first commands, typed word for word as on a new machine: a source tree in which nothing was
 /// built, an empty home, an empty temporary directory (`newcomer/type.sh`). On a machine that does nothing
 /// else, as a newcomer's.
+@Tag("night")
 @RequiresHosts
 @Isolated("a leader on a machine that is overloaded rightly lets go of its lease")
 class FirstCommandsIT {
@@ -49,7 +50,6 @@ class FirstCommandsIT {
     }
 
     /// There, as on many servers, no program may be run in `/tmp`.
-    @Tag("night")
     @Test
     void rootOnAServer() throws IOException {
         String shown = typed("root", "exec", demonstrations());
