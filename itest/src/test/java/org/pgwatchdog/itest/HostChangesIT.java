@@ -66,6 +66,7 @@ class HostChangesIT extends ProcedureScenario {
                     .contains("next: nothing");
         }
         cluster.type(1, PAGE.blockAfter(JOIN));
+        removeRules(1, List.of(0, 2));
 
         assertUndisturbed(session, List.of(0, 1, 2));
     }
@@ -86,6 +87,7 @@ class HostChangesIT extends ProcedureScenario {
         }
         install(2, "pg4");
         cluster.type(2, PAGE.blockAfter(JOIN).replace("pg3", "pg4"));
+        removeRules(2, List.of(0, 1));
 
         cluster.expect(List.of(0, 1, 2), 0);
         cluster.awaitCluster(cluster.primary());
@@ -139,6 +141,14 @@ class HostChangesIT extends ProcedureScenario {
         cluster.machine(id).write("/etc/hosts", hosts);
         cluster.backends().forEach(other -> cluster.machine(other).write("/etc/hosts", hosts));
         cluster.type(id, INSTALL);
+    }
+
+    /// Removes the entries for the network address with this number from pg_hba.conf on these hosts.
+    private void removeRules(int address, List<Integer> hosts) {
+        String command =
+                PAGE.blockAfter("For the old address")
+                        .replace("192.0.2.12", cluster.network().host(address).address());
+        hosts.forEach(id -> cluster.type(id, command));
     }
 
     /// Types a command that `setup` must refuse.
