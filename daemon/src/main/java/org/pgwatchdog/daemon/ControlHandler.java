@@ -76,6 +76,9 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
         /// Explains why a takeover happened; blocks.
         ControlAnswer explain(ControlRequest.Explain request);
 
+        /// Explains the latest change of the primary; blocks.
+        ControlAnswer explainPrimary();
+
         /// Runs `pgwatchdog doctor` for this node; blocks.
         ControlAnswer examine(ControlRequest.Doctor request);
 
@@ -125,6 +128,7 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
             case ControlRequest.BackendErrors _ -> services.backendErrors();
             case ControlRequest.Explain explain ->
                     inBackground("explain", () -> services.explain(explain));
+            case ControlRequest.ExplainPrimary _ -> inBackground("explain", services::explainPrimary);
             case ControlRequest.Doctor doctor ->
                     inBackground("doctor", () -> services.examine(doctor));
             case ControlRequest.Database(Order order) ->

@@ -621,6 +621,11 @@ public final class Daemon {
         }
 
         @Override
+        public ControlAnswer explainPrimary() {
+            return nodeHistory.explainPrimary();
+        }
+
+        @Override
         public ControlAnswer examine(ControlRequest.Doctor request) {
             return reports.examine(request);
         }

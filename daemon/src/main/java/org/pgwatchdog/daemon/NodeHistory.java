@@ -114,6 +114,11 @@ final class NodeHistory implements AutoCloseable {
         return takeoverReport.explain(request);
     }
 
+    /// Explains the latest change of the primary; blocks until the peers have answered or timed out.
+    ControlAnswer explainPrimary() {
+        return takeoverReport.explainPrimary();
+    }
+
     @Override
     public void close() {
         primaryChanges.close();

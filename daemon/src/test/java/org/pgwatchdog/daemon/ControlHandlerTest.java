@@ -149,6 +149,11 @@ class ControlHandlerTest {
         }
 
         @Override
+        public ControlAnswer explainPrimary() {
+            return ControlAnswer.done("");
+        }
+
+        @Override
         public ControlAnswer examine(ControlRequest.Doctor request) {
             return ControlAnswer.done("");
         }

@@ -45,16 +45,7 @@ public sealed interface ControlRequest {
     ///
     /// @param number 1 for the last takeover, 2 for the one before it …
     /// @param list true to get the list
-    /// @param primary true to explain the latest change of the PostgreSQL primary instead
-    record Explain(int number, boolean list, boolean primary) implements ControlRequest {
-        /// The request for the latest change of the primary. It is a separate command, so that an older daemon rejects it.
-        public static final Explain PRIMARY = new Explain(1, false, true);
-
-        /// A request about takeovers.
-        public Explain(int number, boolean list) {
-            this(number, list, false);
-        }
-
+    record Explain(int number, boolean list) implements ControlRequest {
         public Explain {
             if (number < 1) {
                 throw new IllegalArgumentException(
@@ -64,6 +55,9 @@ public sealed interface ControlRequest {
             }
         }
     }
+
+    /// Explains the latest change of the PostgreSQL primary.
+    record ExplainPrimary() implements ControlRequest {}
 
     /// Checks the node from inside the daemon (`pgwatchdog doctor`).
     ///
@@ -107,7 +101,8 @@ public sealed interface ControlRequest {
             case Recovery _ -> "recovery";
             case Events _ -> "events";
             case BackendErrors _ -> "backend-errors";
-            case Explain explain -> explain.primary() ? "explain-primary" : "explain";
+            case Explain _ -> "explain";
+            case ExplainPrimary _ -> "explain-primary";
             case Doctor _ -> "doctor";
             case Dump _ -> "dump";
             case Notify _ -> "notify";
@@ -132,6 +127,7 @@ public sealed interface ControlRequest {
                     Events _,
                     BackendErrors _,
                     Explain _,
+                    ExplainPrimary _,
                     Dump _ ->
                     ControlLimits.ANSWER_TIMEOUT;
         };
@@ -145,15 +141,20 @@ public sealed interface ControlRequest {
             case Recovery(RecoveryPhase phase, boolean force) ->
                     json.put("begin", phase == RecoveryPhase.START).put("force", force);
             case Events(boolean follow) -> json.put("follow", follow);
-            case Explain(int number, boolean list, _) ->
-                    json.put("number", number).put("list", list);
+            case Explain(int number, boolean list) -> json.put("number", number).put("list", list);
             case Doctor(List<String> files, boolean fix, Duration limit) ->
                     json.put("files", files).put("fix", fix).put("limitMs", limit.toMillis());
             case Notify(HookNotice notice) -> notice.addTo(json);
             case Database(Order order) -> json.put("order", OrderJson.of(order));
             case ChangeKey(String currentKey, Optional<String> newKey) ->
                     json.put("currentKey", currentKey).putIfPresent("newKey", newKey);
-            case Status _, Stop _, Reload _, Pause _, BackendErrors _, Dump _ -> {}
+            case Status _,
+                    Stop _,
+                    Reload _,
+                    Pause _,
+                    BackendErrors _,
+                    ExplainPrimary _,
+                    Dump _ -> {}
         }
         return json.toString();
     }
@@ -179,7 +180,7 @@ public sealed interface ControlRequest {
             case "backend-errors" -> new BackendErrors();
             case "explain" ->
                     new Explain(json.optional("number", json::whole).orElse(1), json.flag("list"));
-            case "explain-primary" -> Explain.PRIMARY;
+            case "explain-primary" -> new ExplainPrimary();
             case "doctor" -> doctor(json);
             case "dump" -> new Dump();
             case "database" -> new Database(OrderJson.order(json.object("order").members()));

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.HybridTime;
@@ -69,9 +70,18 @@ public final class TakeoverReport implements HistoryProvider {
 
     /// Explains a takeover, or lists those that can be explained. Blocks until all nodes have answered or timed out.
     public ControlAnswer explain(ControlRequest.Explain request) {
-        ClusterSnapshot now;
+        return withCluster(now -> explain(now, request));
+    }
+
+    /// Explains the latest change of the primary. Blocks until all nodes have answered or timed out.
+    public ControlAnswer explainPrimary() {
+        return withCluster(this::explainPrimary);
+    }
+
+    private ControlAnswer withCluster(Function<ClusterSnapshot, ControlAnswer> report) {
         try {
-            now = cluster.get().get(GATHER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return report.apply(
+                    cluster.get().get(GATHER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException unanswered) {
             return ControlAnswer.failed(
                     "the core does not answer; see pgwatchdog events for the events of this node");
@@ -79,9 +89,9 @@ public final class TakeoverReport implements HistoryProvider {
             Thread.currentThread().interrupt();
             return ControlAnswer.failed("the node is shutting down");
         }
-        if (request.primary()) {
-            return explainPrimary(now);
-        }
+    }
+
+    private ControlAnswer explain(ClusterSnapshot now, ControlRequest.Explain request) {
         CollectedHistories told = gather(now, new HistoryQuestion.Takeovers(), List.of());
         List<ClusterTakeover> takeovers = ClusterTakeover.in(told);
         if (takeovers.isEmpty()) {

@@ -85,7 +85,7 @@ class ControlSocketTest {
                         new ControlRequest.Explain(3, true),
                         new ControlRequest.Dump(),
                         new ControlRequest.BackendErrors(),
-                        ControlRequest.Explain.PRIMARY,
+                        new ControlRequest.ExplainPrimary(),
                         new ControlRequest.Doctor(
                                 List.of("/etc/a b", "/c"), true, Duration.ofSeconds(9)),
                         new ControlRequest.Notify(NOTICE));

@@ -115,7 +115,7 @@ class TakeoverReportTest {
         promote(other, 2);
         other.add("PRIMARY_CHANGED", NoticeLevel.INFO, "result 2");
         other.add("PROMOTION_STARTED", NoticeLevel.INFO, "an attempt without a successor");
-        ControlAnswer answer = takeoverReport().explain(ControlRequest.Explain.PRIMARY);
+        ControlAnswer answer = takeoverReport().explainPrimary();
         assertThat(answer.text())
                 .startsWith(
                         "Result:    result 2\nCause:     cause 2\nChoice:    choice 2\nLost WAL:  loss 2\n")
@@ -126,9 +126,9 @@ class TakeoverReportTest {
 
     @Test
     void aPromotionWithoutARecordedEndIsNotReportedAsFinished() {
-        assertThat(takeoverReport().explain(ControlRequest.Explain.PRIMARY).done()).isFalse();
+        assertThat(takeoverReport().explainPrimary().done()).isFalse();
         promote(history, 1);
-        ControlAnswer answer = takeoverReport().explain(ControlRequest.Explain.PRIMARY);
+        ControlAnswer answer = takeoverReport().explainPrimary();
         assertThat(answer.text()).contains("was not recorded", "may know of a later change");
         assertThat(answer.data().getAsJsonObject().get("result").isJsonNull()).isTrue();
     }
@@ -146,7 +146,7 @@ class TakeoverReportTest {
                 .contains("failover from backend 1 to backend 2")
                 .endsWith("see pgwatchdog explain --primary");
         assertThat(answer.data().toString()).contains("\"primaryChangedSince\":true");
-        assertThat(takeoverReport().explain(ControlRequest.Explain.PRIMARY).done()).isTrue();
+        assertThat(takeoverReport().explainPrimary().done()).isTrue();
     }
 
     @Test
@@ -155,7 +155,7 @@ class TakeoverReportTest {
         var lost = new EventHistory(InstantSource.offset(wall, Duration.ofSeconds(1)));
         PrimaryHistorySyncTest.failOver(lost, 1, 2);
         history.add(PrimaryHistory.in(lost.entries()).getFirst());
-        ControlAnswer answer = takeoverReport().explain(ControlRequest.Explain.PRIMARY);
+        ControlAnswer answer = takeoverReport().explainPrimary();
         assertThat(answer.done()).isFalse();
         assertThat(answer.text())
                 .contains("failover from backend 1 to backend 2", "did not answer: [1]");

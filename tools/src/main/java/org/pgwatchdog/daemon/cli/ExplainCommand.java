@@ -67,7 +67,11 @@ final class ExplainCommand extends DaemonCommand {
             throw new BadConfiguration(
                     "pgwatchdog explain: --primary cannot be used with --list, --html or the number of an earlier takeover");
         }
-        ControlAnswer answer = daemon.ask(new ControlRequest.Explain(number(), list, primary));
+        ControlAnswer answer =
+                daemon.ask(
+                        primary
+                                ? new ControlRequest.ExplainPrimary()
+                                : new ControlRequest.Explain(number(), list));
         if (json && answer.done()) {
             return print(answer.data().toString());
         }
@@ -84,7 +88,7 @@ final class ExplainCommand extends DaemonCommand {
                 && !JsonIn.of(takeover.data()).flag(TakeoverReport.PRIMARY_CHANGED_SINCE)) {
             return takeover;
         }
-        ControlAnswer change = daemon.ask(ControlRequest.Explain.PRIMARY);
+        ControlAnswer change = daemon.ask(new ControlRequest.ExplainPrimary());
         if (!change.done()) {
             return takeover;
         }
