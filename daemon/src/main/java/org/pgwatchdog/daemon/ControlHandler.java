@@ -2,6 +2,7 @@ package org.pgwatchdog.daemon;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +32,6 @@ import org.pgwatchdog.daemon.control.HookNotice;
 import org.pgwatchdog.daemon.loop.Driver;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.HistoryEntry;
-import org.pgwatchdog.daemon.status.PrimaryHistory;
 import org.pgwatchdog.replication.Order;
 
 /// Answers requests on the control socket. Decisions such as a switchover go through the core. Thread-safe.
@@ -107,8 +107,7 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
         return switch (request) {
             case ControlRequest.Status _ ->
                     services.statusJson()
-                            .thenApply(status ->
-                                    PrimaryHistory.addTo(status, services.history().entries()))
+                            .thenApply(JsonParser::parseString)
                             .thenApply(ControlAnswer::of);
             case ControlRequest.Stop _ -> {
                 services.stop("requested by an operator");
@@ -128,7 +127,8 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
             case ControlRequest.BackendErrors _ -> services.backendErrors();
             case ControlRequest.Explain explain ->
                     inBackground("explain", () -> services.explain(explain));
-            case ControlRequest.ExplainPrimary _ -> inBackground("explain", services::explainPrimary);
+            case ControlRequest.ExplainPrimary _ ->
+                    inBackground("explain", services::explainPrimary);
             case ControlRequest.Doctor doctor ->
                     inBackground("doctor", () -> services.examine(doctor));
             case ControlRequest.Database(Order order) ->

@@ -20,6 +20,7 @@ import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.Suspects;
 import org.pgwatchdog.daemon.status.MetricsFormat;
 import org.pgwatchdog.daemon.status.MetricsText;
+import org.pgwatchdog.daemon.status.PrimaryHistory;
 import org.pgwatchdog.daemon.status.ProcessCounters;
 import org.pgwatchdog.daemon.status.StatusDocument;
 import org.pgwatchdog.daemon.status.Version;
@@ -132,6 +133,7 @@ record NodeReports(
                         settings.get().bridge().clusteringMode().isPrimaryKnown(),
                         replication),
                 history.takeovers().last(),
+                () -> PrimaryHistory.in(history.history().entries()),
                 suspects.asTold(stack.lifecheck().suspicions()),
                 stack.lifecheck()::silence,
                 node -> pools.isUp(node, cluster.local()),

@@ -20,7 +20,6 @@ import org.pgwatchdog.daemon.http.PageFile;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.daemon.status.LastDay;
 import org.pgwatchdog.daemon.status.MetricsFormat;
-import org.pgwatchdog.daemon.status.PrimaryHistory;
 import org.pgwatchdog.daemon.status.StableStatus;
 import org.pgwatchdog.daemon.status.StatusDocument;
 
@@ -48,7 +47,7 @@ record StatusPages(
         pages.put("/livez", _ -> with(_ -> HttpAnswer.text(200, "ok")));
         pages.put("/readyz", _ -> with(StatusPages::readiness));
         pages.put("/leader", _ -> with(StatusPages::leadership));
-        pages.put("/status", _ -> with(document -> HttpAnswer.json(json(document))));
+        pages.put("/status", _ -> with(document -> HttpAnswer.json(document.toJson())));
         pages.put(
                 "/metrics",
                 accept -> with(document -> figures(MetricsFormat.preferredBy(accept), document)));
@@ -82,14 +81,9 @@ record StatusPages(
                 "/live",
                 () ->
                         status.get()
-                                .thenApply(this::json)
+                                .thenApply(StatusDocument::toJson)
                                 .thenApply(
                                         json -> new HttpFeed.Moment(StableStatus.of(json), json)));
-    }
-
-    /// The same JSON as `pgwatchdog status --json`.
-    private String json(StatusDocument document) {
-        return PrimaryHistory.addTo(document.toJson(), facts.get()).toString();
     }
 
     private CompletionStage<HttpAnswer> with(Function<StatusDocument, HttpAnswer> answer) {

@@ -1,12 +1,9 @@
 package org.pgwatchdog.daemon.status;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.pgwatchdog.core.model.HybridTime;
-import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.replication.PromotionEvent;
 import org.pgwatchdog.replication.PromotionSummary;
 
@@ -43,15 +40,6 @@ public final class PrimaryHistory {
             promotion.ifPresent(one -> found.put(one.stamp(), event.with(one)));
         }
         return found.values().stream().skip(Math.max(0, found.size() - CHANGES_MAX)).toList();
-    }
-
-    /// Adds the member `primaryChanges` to the result of [StatusDocument#toJson].
-    public static JsonObject addTo(String status, List<HistoryEntry> events) {
-        JsonObject json = JsonParser.parseString(status).getAsJsonObject();
-        json.add(
-                "primaryChanges",
-                JsonOut.element(in(events).stream().map(Promotion::toJson).toList()));
-        return json;
     }
 
     private static boolean is(HistoryEntry event, PromotionEvent code) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.pgwatchdog.core.model.BackendState;
@@ -25,8 +26,8 @@ import org.pgwatchdog.lifecheck.detect.Suspicion;
 import org.pgwatchdog.vip.Region;
 
 /// The status of the cluster as one node sees it, as JSON (`status --json`). Fields may be added, but never renamed.
-/// [PrimaryHistory#addTo] adds the changes of the primary.
 ///
+/// @param primaryChanges newest first; called only for the JSON, because it searches the event history
 /// @param suspicions for peers that send heartbeats
 /// @param heartbeat the time since a peer's last heartbeat; empty if there was none, or if heartbeats are not used
 /// @param pgpoolUp whether a node's own pgpool runs, as reported by that node; empty if unknown
@@ -38,6 +39,7 @@ public record StatusDocument(
         VipReport vip,
         Backends backends,
         Optional<Takeover> lastTakeover,
+        Supplier<List<Promotion>> primaryChanges,
         List<Suspicion> suspicions,
         Function<NodeId, Optional<Duration>> heartbeat,
         Function<NodeId, Optional<Boolean>> pgpoolUp,
@@ -108,6 +110,9 @@ public record StatusDocument(
                 .put("failover", backends.replication().failoverJson())
                 .put("lastTakeover", lastTakeover.map(StatusDocument::takeoverJson))
                 .put("problems", problems)
+                .put(
+                        "primaryChanges",
+                        primaryChanges.get().stream().map(Promotion::toJson).toList())
                 .toString();
     }
 

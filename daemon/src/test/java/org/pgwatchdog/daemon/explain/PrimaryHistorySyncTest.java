@@ -51,11 +51,7 @@ class PrimaryHistorySyncTest {
                         .toList(),
                 _ -> {});
         assertThat(changes(restarted)).isEqualTo(changes(leader));
-        assertThat(PrimaryHistory.addTo("{}", restarted.entries()).toString())
-                .containsSubsequence(
-                        "{\"primaryChanges\":[{\"at\":",
-                        "\"kind\":\"failover\",\"from\":1,\"to\":2,\"lostBytes\":96}",
-                        "\"from\":0,\"to\":1");
+        assertThat(changes(restarted)).extracting(one -> one.summary().to()).containsExactly(2, 1);
 
         var added = new EventHistory(InstantSource.system());
         new PrimaryHistorySync(

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.core.model.BackendState;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.core.model.HybridTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.PoolConfig;
 import org.pgwatchdog.core.model.WatchdogState;
@@ -28,6 +30,7 @@ import org.pgwatchdog.core.model.WitnessStanding;
 import org.pgwatchdog.daemon.Samples;
 import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.lifecheck.detect.Suspicion;
+import org.pgwatchdog.replication.PromotionSummary;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -36,6 +39,12 @@ import org.pgwatchdog.vip.Region;
 
 class StatusDocumentTest {
     private static final Instant NOW = Instant.parse("2026-01-31T12:00:00Z");
+
+    private static final Promotion FAILOVER =
+            new Promotion(
+                    NOW,
+                    new HybridTime(NOW.toEpochMilli(), 0),
+                    new PromotionSummary("failover", OptionalInt.of(1), 2, OptionalLong.of(96)));
 
     private static final KnownProblem CHANGED =
             new KnownProblem(8, "it leads to eni-2", "find out who");
@@ -61,6 +70,14 @@ class StatusDocumentTest {
                                     Optional.of(new KnownProblem(105, "it is impaired", "move")))),
                     Optional.of(new ReachReport.Outside(false, Optional.of(NOW), "none answers")),
                     Map.of(NodeId.of(1), new ReachReport.Peer(false, NOW, Optional.empty())));
+
+    @Test
+    void listsTheChangesOfThePrimary() {
+        assertThat(document(Samples.snapshot(WatchdogState.LEADER)).toJson())
+                .containsSubsequence(
+                        "\"primaryChanges\":[{\"at\":\"2026-01-31T12:00:00Z\"",
+                        "\"kind\":\"failover\",\"from\":1,\"to\":2,\"lostBytes\":96}]");
+    }
 
     @Test
     void leaderWithQuorumIsActiveAndHasTheContractsFields() {
@@ -465,6 +482,7 @@ class StatusDocumentTest {
                                 Duration.ofMillis(10),
                                 Duration.ofMillis(20),
                                 Optional.empty())),
+                () -> List.of(FAILOVER),
                 List.of(
                         new Suspicion(NodeId.of(1), 9.4567, true, Duration.ofSeconds(6)),
                         new Suspicion(NodeId.of(2), 0, false, Duration.ZERO)),
