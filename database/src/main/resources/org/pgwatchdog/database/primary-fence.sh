@@ -156,7 +156,8 @@ choose_role() {
     elif ! is_listed "former $data"; then
         exit 0
     fi
-    case $(systemctl is-enabled pgwatchdog.service 2>/dev/null) in
+    # With --root, systemctl reads the unit files itself. Otherwise this user would need D-Bus, which minimal hosts lack.
+    case $(systemctl --root=/ is-enabled pgwatchdog.service 2>/dev/null) in
         disabled | masked)
             echo "pgwatchdog is disabled: PostgreSQL starts as a primary, even if another server is the primary now"
             exit 0

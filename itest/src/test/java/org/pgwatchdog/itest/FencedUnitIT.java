@@ -67,6 +67,19 @@ class FencedUnitIT {
         assertThat(sql("CREATE TABLE t (n int)")).isEqualTo("CREATE TABLE");
     }
 
+    /// The host has no D-Bus, and the check runs as `postgres`.
+    @Test
+    void formerPrimaryStartsAsAPrimaryOnlyIfPgwatchdogIsDisabled() {
+        systemd.write(
+                "/usr/lib/systemd/system/pgwatchdog.service",
+                "[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n");
+        sh("systemctl daemon-reload; systemctl restart " + UNIT);
+        assertThat(sql("SELECT pg_is_in_recovery()")).isEqualTo("f");
+
+        sh("systemctl enable pgwatchdog; systemctl restart " + UNIT);
+        assertThat(sql("SELECT pg_is_in_recovery()")).isEqualTo("t");
+    }
+
     @Test
     void suspendedPrimaryStopsAtOnce() {
         sh(
