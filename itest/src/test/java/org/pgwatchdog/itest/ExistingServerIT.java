@@ -93,7 +93,8 @@ class ExistingServerIT {
                 .contains(new ManualPage(PAGE).linesAfter("must be restarted, and why:"))
                 .contains("start pgwatchdog on the other hosts before");
         assertThat(cluster.type(0, PAGE, "Then make the changes on `pg1`:"))
-                .contains("restarting postgresql@15-main interrupts the clients");
+                .contains("restarting postgresql@15-main interrupts the clients")
+                .contains("pgwatchdog   # not yet: first start pgwatchdog on the other hosts");
         assertThat(cluster.sql(0, STARTED)).isEqualTo(started);
         cluster.type(0, PAGE, "restart the server on `pg1`:");
     }

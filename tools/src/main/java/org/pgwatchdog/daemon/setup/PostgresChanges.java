@@ -36,6 +36,7 @@ final class PostgresChanges {
     private final List<SetupPlan.Action> actions = new ArrayList<>();
     private final List<String> restarts = new ArrayList<>();
     private boolean lacking;
+    private boolean startsLast;
 
     PostgresChanges(WatchdogSettings settings, SetupRequest request, Path poolFile, RoleLines roles)
             throws SetupRefusal, IOException {
@@ -116,6 +117,11 @@ final class PostgresChanges {
     /// See [RolePasswords#needsSecondRun].
     boolean needsSecondRun() {
         return passwords.needsSecondRun();
+    }
+
+    /// Whether a server in use becomes the primary of a new cluster, so that the other hosts must be started first.
+    boolean startsLast() {
+        return startsLast;
     }
 
     /// Whether something stays undone that `--edit-postgresql` would do.
@@ -236,6 +242,7 @@ final class PostgresChanges {
         } else if (!lacks.isEmpty()) {
             report.addAll(new PrimaryRestart(lacks).report());
             if (request.primary().isPresent() && !needs.hasRole() && !needs.isUnused()) {
+                startsLast = true;
                 report.add(
                         "warning: start pgwatchdog on the other hosts before you start it here. Without a majority of"
                                 + " the nodes, pgwatchdog suspends the primary after one minute; see existing-server.md");

@@ -445,7 +445,10 @@ public final class Setup {
                         Stream.concat(
                                         postgres.restarts().stream(),
                                         Stream.of(service, "pgwatchdog"))
-                                .toList());
+                                .toList())
+                + (postgres.startsLast()
+                        ? "   # not yet: first start pgwatchdog on the other hosts"
+                        : "");
     }
 
     /// In a container, whose numbers of users are not the host's, the daemon runs as this command does.
