@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
             "You can run it again at any time; existing lines are preserved.",
             "WARNING: With --primary, the PostgreSQL data directory on every host except the"
                     + " --primary host is REPLACED by a base backup of the primary when pgwatchdog"
-                    + " starts. The old directory is kept as NAME.replaced-TIME. As a safeguard,"
+                    + " starts. The old files are kept in a directory whose name ends in replaced-TIME. As a safeguard,"
                     + " setup refuses to continue if such a server contains databases or tables.",
             "Exit codes: 0 the service can start, 1 the files were not written, 2 something is"
                     + " missing or invalid."
