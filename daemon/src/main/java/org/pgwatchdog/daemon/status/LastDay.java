@@ -24,7 +24,7 @@ public final class LastDay {
     private static final String OWN = "this node";
 
     /// Key of the time in which this node saw no holder of the virtual IP.
-    private static final String NOBODY = "all nodes";
+    private static final String ALL_NODES = "all nodes";
 
     private static final Pattern LEFT_ITS_PLACE =
             Pattern.compile("from \\[(STANDBY|LEADER)] to \\[(?!SHUTDOWN)");
@@ -62,12 +62,12 @@ public final class LastDay {
             case "STATE_CHANGED" -> {
                 follows = fact.text().endsWith("to [STANDBY]");
                 if (LEFT_ITS_PLACE.matcher(fact.text()).find()) {
-                    open.putIfAbsent(NOBODY, fact);
+                    open.putIfAbsent(ALL_NODES, fact);
                 } else if (follows) {
-                    close(NOBODY, Optional.of(fact.at()));
+                    close(ALL_NODES, Optional.of(fact.at()));
                 }
             }
-            case "ESCALATION_DONE" -> close(NOBODY, Optional.of(fact.at()));
+            case "ESCALATION_DONE" -> close(ALL_NODES, Optional.of(fact.at()));
             case "VIP_UNREACHABLE" -> open.putIfAbsent(OWN, fact);
             case "PEER_VIP_UNREACHABLE" -> open.putIfAbsent(peerOf(fact), fact);
             case "VIP_REACHABLE" -> close(OWN, Optional.of(fact.at()));
@@ -80,13 +80,13 @@ public final class LastDay {
                 // A standby drops the address because the next leader already holds it, so that is
                 // no outage.
                 if (!follows) {
-                    open.putIfAbsent(NOBODY, fact);
+                    open.putIfAbsent(ALL_NODES, fact);
                 }
             }
             case "STARTED" -> {
                 follows = false;
                 close(OWN, Optional.of(fact.at()));
-                close(NOBODY, Optional.of(fact.at()));
+                close(ALL_NODES, Optional.of(fact.at()));
                 closePeers(fact.at());
                 note(fact, "start");
             }
@@ -103,7 +103,7 @@ public final class LastDay {
 
     private void closePeers(Instant at) {
         open.keySet().stream()
-                .filter(who -> !who.equals(OWN) && !who.equals(NOBODY))
+                .filter(who -> !who.equals(OWN) && !who.equals(ALL_NODES))
                 .toList()
                 .forEach(who -> close(who, Optional.of(at)));
     }
@@ -114,7 +114,9 @@ public final class LastDay {
             return;
         }
         String text =
-                who.equals(NOBODY) ? "this node saw no node that held the virtual IP" : fact.text();
+                who.equals(ALL_NODES)
+                        ? "this node saw no node that held the virtual IP"
+                        : fact.text();
         outages.add(
                 new JsonOut()
                         .put("who", who)
