@@ -5,6 +5,7 @@ import static org.pgwatchdog.daemon.failover.DerivedLogins.PRIVILEGED_ROLE;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
 import org.pgwatchdog.replication.RoleLookup;
 import org.pgwatchdog.session.FailureKind;
@@ -26,9 +27,10 @@ record ClusterSurvey(List<Server> servers) {
     /// @param error why the login has failed; empty if it has succeeded
     record Server(String host, Response response, String error) {}
 
-    /// Logs in to each of these hosts. Blocks for some seconds for each host that is down.
+    /// Logs in to all of these hosts at once. Blocks for some seconds if one is down.
     static ClusterSurvey of(List<String> hosts, int port, DerivedLogins logins) {
-        return new ClusterSurvey(hosts.stream().map(host -> logIn(host, port, logins)).toList());
+        return new ClusterSurvey(
+                Task.each("survey", hosts, hosts.size(), host -> logIn(host, port, logins)));
     }
 
     private static Server logIn(String host, int port, DerivedLogins logins) {
