@@ -369,6 +369,11 @@ public final class Daemon {
         }
     }
 
+    /// Waits until the node has joined its cluster, with the limits of [JoinWait].
+    void awaitJoin() {
+        new JoinWait(this::clusterNow, databases::lacksPermit).await();
+    }
+
     /// Waits for the end of the node and returns the process's exit code.
     public int await() throws InterruptedException {
         try {

@@ -44,6 +44,7 @@ final class RunCommand {
             SIGTERM and SIGINT shut the daemon down cleanly. SIGHUP reloads the configuration.
             Under systemd (Type=notify), the daemon waits if an address of this host is not up yet, or
             if a Pgpool-II that is stopping still uses a port. "systemctl status" shows the reason.
+            The start is complete when the node has joined its cluster, or after at most 10 seconds.
             Exit codes: 0 clean shutdown, 1 failed, 2 invalid usage or configuration.
 
             Examples:
@@ -117,8 +118,11 @@ final class RunCommand {
             Daemon daemon = running.get();
             out.println("ready");
             out.flush();
-            systemd.ready(daemon::pulse);
             daemon.onStop(systemd::stopping);
+            if (systemd.isPresent()) {
+                daemon.awaitJoin();
+            }
+            systemd.ready(daemon::pulse);
             return daemon.await();
         }
     }

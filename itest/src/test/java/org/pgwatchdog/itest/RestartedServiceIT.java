@@ -42,6 +42,7 @@ class RestartedServiceIT {
     private static final int NODES = 3;
     private static final int RESTARTS = 5;
     private static final int POOL = 9999;
+    private static final String READY = "http://127.0.0.1:9900/readyz";
     private static final Duration PERIOD = Duration.ofMillis(5);
     private static final Duration START = Duration.ofSeconds(90);
 
@@ -135,7 +136,7 @@ class RestartedServiceIT {
     }
 
     @Test
-    @Order(3)
+    @Order(4)
     void whoDoesNotComeBackLosesTheAddressInTime() {
         int leader = leader().orElseThrow();
         machines.get(leader).write("/etc/pgpool2/pgwatchdog.conf", "vip_method = 'nonsense'\n");
@@ -156,8 +157,27 @@ class RestartedServiceIT {
         assertThat(gone).isBeforeOrEqualTo(came);
     }
 
+    /// As configuration management does it: each restart begins as soon as the previous command has returned.
     @Test
     @Order(2)
+    void restartsOnAllHostsInTurnKeepTheSessions() throws IOException {
+        int leader = leader().orElseThrow();
+        try (Socket session =
+                hosts.client().call(Command.PATIENCE, () -> new Socket(hosts.vip(), POOL))) {
+            for (int step = 1; step <= NODES + 1; step++) {
+                int id = (leader + step) % NODES;
+                restart(id).orThrow();
+                assertThat(machines.get(id).run("curl", "-sf", READY).succeeded())
+                        .as(() -> journal(id))
+                        .isTrue();
+            }
+            assertThat(answers(session, 1)).as(() -> journal(leader)).isTrue();
+        }
+        assertThat(leader()).contains(leader);
+    }
+
+    @Test
+    @Order(3)
     void aStopStillHandsOver() {
         int leader = leader().orElseThrow();
         machines.get(leader).run("systemctl", "stop", ShippedUnit.NAME).orThrow();

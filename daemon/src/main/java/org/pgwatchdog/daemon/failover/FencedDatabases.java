@@ -493,6 +493,11 @@ public final class FencedDatabases
         }
     }
 
+    /// Whether a primary runs on this host that may not accept writes now.
+    public synchronized boolean lacksPermit() {
+        return fence != null && !primaries.isEmpty() && !mayAllWrite();
+    }
+
     private boolean mayAllWrite() {
         return (until.isNever() || clock.get().isBefore(until)) && allowed.containsAll(primaries);
     }

@@ -68,7 +68,7 @@ public final class SystemdNotifier implements AutoCloseable {
         }
     }
 
-    /// Reports that the listeners are open.
+    /// Reports that the start is complete.
     ///
     /// @param core asks the core a question; completes when it has answered
     public synchronized void ready(Supplier<CompletableFuture<?>> core) {
