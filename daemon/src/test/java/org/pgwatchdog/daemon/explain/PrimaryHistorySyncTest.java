@@ -9,6 +9,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.effect.NoticeLevel;
@@ -17,6 +19,7 @@ import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.daemon.status.PrimaryHistory;
 import org.pgwatchdog.daemon.status.Promotion;
+import org.pgwatchdog.replication.PromotionSummary;
 
 class PrimaryHistorySyncTest {
     private static final List<NodeId> PEER = List.of(NodeId.of(1));
@@ -51,7 +54,12 @@ class PrimaryHistorySyncTest {
                         .toList(),
                 _ -> {});
         assertThat(changes(restarted)).isEqualTo(changes(leader));
-        assertThat(changes(restarted)).extracting(one -> one.summary().to()).containsExactly(2, 1);
+        assertThat(changes(restarted))
+                .extracting(Promotion::summary)
+                .containsExactly(
+                        new PromotionSummary("failover", OptionalInt.of(1), 2, OptionalLong.of(96)),
+                        new PromotionSummary(
+                                "failover", OptionalInt.of(0), 1, OptionalLong.of(96)));
 
         var added = new EventHistory(InstantSource.system());
         new PrimaryHistorySync(
