@@ -29,18 +29,13 @@ record JoinWait(Supplier<CompletableFuture<ClusterSnapshot>> cluster, BooleanSup
     /// Also returns if the core does not answer, as happens when the node is stopped.
     void await() {
         long begun = System.nanoTime();
-        boolean _ =
-                Waits.until(
-                        LIMIT,
-                        PAUSE,
-                        () ->
-                                CoreAnswers.await(cluster.get())
-                                        .map(now ->
-                                                isOver(
-                                                        now,
-                                                        Duration.ofNanos(
-                                                                System.nanoTime() - begun)))
-                                        .orElse(true));
+        boolean _ = Waits.until(LIMIT, PAUSE, () -> poll(begun));
+    }
+
+    private boolean poll(long begun) {
+        return CoreAnswers.await(cluster.get())
+                .map(now -> isOver(now, Duration.ofNanos(System.nanoTime() - begun)))
+                .orElse(true);
     }
 
     boolean isOver(ClusterSnapshot now, Duration waited) {
