@@ -10,18 +10,31 @@ import java.util.List;
 /// @param synchronous whether synchronous replication ensures that this WAL holds no acknowledged commit
 /// @param obstacle why the failover would fail, as a sentence without a final period; empty if it would succeed
 /// @param warnings problems that would delay the failover, or that would surface after it
+/// @param unchecked whether `obstacle` names a step that could not be checked, so that the failover may still succeed
 public record Forecast(
         int primary,
         int successor,
         long lossBytes,
         boolean synchronous,
         String obstacle,
-        List<Warning> warnings) {
+        List<Warning> warnings,
+        boolean unchecked) {
     /// A problem of one backend.
     public record Warning(int backend, Trouble trouble) {}
 
     public Forecast {
         warnings = List.copyOf(warnings);
+    }
+
+    /// A forecast for which every step could be checked.
+    public Forecast(
+            int primary,
+            int successor,
+            long lossBytes,
+            boolean synchronous,
+            String obstacle,
+            List<Warning> warnings) {
+        this(primary, successor, lossBytes, synchronous, obstacle, warnings, false);
     }
 
     /// Whether a standby would be promoted and could then commit.
