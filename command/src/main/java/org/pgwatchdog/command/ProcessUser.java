@@ -45,7 +45,12 @@ final class ProcessUser {
     }
 
     static boolean isRoot() {
-        return (int) call("geteuid") == 0;
+        return uid() == 0;
+    }
+
+    /// The effective user ID.
+    static int uid() {
+        return (int) call("geteuid");
     }
 
     static synchronized Optional<Account> lookUp(String name) {

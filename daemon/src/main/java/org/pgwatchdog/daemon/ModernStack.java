@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.ipc.IpcServer;
+import org.pgwatchdog.command.DiskReserve;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.IpcReply;
@@ -51,6 +52,7 @@ final class ModernStack implements ProtocolStack {
     ModernStack(WatchdogSettings settings, StackParts parts) {
         this.authentication = settings.auth().authentication();
         SecureRandom random = new SecureRandom();
+        new DiskReserve(settings.control().stateDirectory()).fill();
         this.votes =
                 new VoteStore(
                         VoteStore.fileIn(

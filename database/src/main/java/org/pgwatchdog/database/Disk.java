@@ -26,6 +26,8 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.Account;
+import org.pgwatchdog.command.DiskReserve;
 
 /// Changes of files that survive a crash of the host, and that PostgreSQL can read also if root makes them.
 final class Disk {
@@ -198,6 +200,17 @@ final class Disk {
         if (Files.isRegularFile(file) && Arrays.equals(Files.readAllBytes(file), content)) {
             return false;
         }
+        DiskReserve.write(
+                file, content, "rw-------", () -> replaceWithNewFile(directory, name, content));
+        if (Account.isProcessRoot()) {
+            // A file from the reserve belongs to this process.
+            ownLike(file, directory, "rw-------");
+        }
+        return true;
+    }
+
+    private static void replaceWithNewFile(Path directory, String name, byte[] content)
+            throws IOException {
         Path part = directory.resolve(name + ".pgwatchdog");
         Files.deleteIfExists(part);
         try (FileChannel channel =
@@ -206,8 +219,7 @@ final class Disk {
             Channels.newOutputStream(channel).write(content);
             channel.force(true);
         }
-        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(part, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
         sync(directory);
-        return true;
     }
 }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.pgwatchdog.command.DiskReserve;
 
 /// The list on the disk of servers that may not simply start as primaries again. `primary-fence.sh` reads it before
 /// PostgreSQL starts. Thread-safe; may wait for the disk.
@@ -110,6 +111,12 @@ final class ServerList {
                 servers.entrySet().stream()
                         .map(entry -> word(entry.getValue()) + entry.getKey() + "\n")
                         .collect(Collectors.joining());
+        byte[] content = text.getBytes(StandardCharsets.UTF_8);
+        DiskReserve.write(
+                directory.resolve(NAME), content, "rw-r--r--", () -> replaceWithNewFile(content));
+    }
+
+    private void replaceWithNewFile(byte[] content) throws IOException {
         Path part = directory.resolve(NAME + ".new");
         try (FileChannel channel =
                 FileChannel.open(
@@ -117,7 +124,7 @@ final class ServerList {
                         StandardOpenOption.CREATE,
                         StandardOpenOption.TRUNCATE_EXISTING,
                         StandardOpenOption.WRITE)) {
-            channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+            channel.write(ByteBuffer.wrap(content));
             channel.force(true);
         }
         Files.move(part, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);

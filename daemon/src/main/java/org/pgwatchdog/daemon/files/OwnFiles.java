@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.DiskReserve;
 
 /// The files of this daemon in `state_dir`. That may be a directory to which everybody may write (`/tmp`), where others can
 /// put a link or a file of their own in the place of ours.
@@ -53,12 +54,18 @@ public final class OwnFiles {
     }
 
     /// Gives a file its new content in one step. When this returns, the content survives a power failure.
+    /// On a full file system, it uses the [DiskReserve].
     public static void replace(Path file, String text) throws IOException {
+        byte[] content = text.getBytes(StandardCharsets.UTF_8);
+        DiskReserve.write(file, content, "rw-------", () -> replaceWithNewFile(file, content));
+    }
+
+    private static void replaceWithNewFile(Path file, byte[] content) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(next);
         try (FileChannel out =
                 open(next, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE))) {
-            Channels.newOutputStream(out).write(text.getBytes(StandardCharsets.UTF_8));
+            Channels.newOutputStream(out).write(content);
             out.force(false);
         }
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);

@@ -16,10 +16,11 @@ import org.slf4j.LoggerFactory;
 
 /// This node's copy of the cluster record, in `state_dir`. Thread-safe.
 ///
-/// The file has the line `pgwatchdog record 1`, and one line in the form of [RecordCopy#format].
+/// The file has the line `pgwatchdog record 1` or `pgwatchdog record 2`, and one line in the form of [RecordCopy#format].
 final class RecordFile implements RecordMember {
     private static final Logger LOG = LoggerFactory.getLogger(RecordFile.class);
     private static final String HEADER = "pgwatchdog record 1";
+    private static final List<String> READABLE_HEADERS = List.of(HEADER, "pgwatchdog record 2");
     private static final int FILE_BYTES_MAX = 4096;
 
     /// How long a request waits for an earlier write. If the disk hangs, later requests fail instead of accumulating.
@@ -49,7 +50,7 @@ final class RecordFile implements RecordMember {
     private static RecordCopy parse(String text) throws IOException {
         List<String> lines = text.lines().toList();
         return Optional.of(lines)
-                .filter(_ -> lines.size() == 2 && lines.getFirst().equals(HEADER))
+                .filter(_ -> lines.size() == 2 && READABLE_HEADERS.contains(lines.getFirst()))
                 .flatMap(_ -> RecordCopy.parse(lines.getLast()))
                 .orElseThrow(() -> new IOException("it is not in the format \"" + HEADER + "\""));
     }

@@ -15,6 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.DiskReserve;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.VoteRecord;
@@ -122,21 +123,30 @@ public final class VoteStore implements AutoCloseable {
     }
 
     private Event stored(VoteRecord record) {
+        byte[] content = VoteText.of(record);
+        try {
+            DiskReserve.write(file, content, "rw-------", () -> overwrite(content));
+            return new Event.VotePersisted(record, true, "");
+        } catch (IOException e) {
+            return new Event.VotePersisted(record, false, file + ": " + e);
+        }
+    }
+
+    private void overwrite(byte[] content) throws IOException {
         try {
             FileChannel to = channel;
             if (to == null) {
                 to = open();
                 channel = to;
             }
-            ByteBuffer bytes = ByteBuffer.wrap(VoteText.of(record));
+            ByteBuffer bytes = ByteBuffer.wrap(content);
             for (long at = 0; bytes.hasRemaining(); ) {
                 at += to.write(bytes, at);
             }
             to.force(false);
-            return new Event.VotePersisted(record, true, "");
         } catch (IOException e) {
             closeFile();
-            return new Event.VotePersisted(record, false, file + ": " + e);
+            throw e;
         }
     }
 

@@ -37,6 +37,16 @@ class RecordFileTest {
     }
 
     @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void bothFormatsAreRead(int format) throws IOException {
+        Files.writeString(
+                state.resolve("pgwatchdog-9000.record"),
+                "pgwatchdog record " + format + "\n" + WRITTEN.format() + "\n");
+
+        assertThat(new RecordFile(state, 9000).copy()).isEqualTo(WRITTEN);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"", "pgwatchdog record 1\np=6-1.a=5", "pgwatchdog record 2\n\n", "\0"})
     void unusableFileCountsAsALostCopy(String text) throws IOException {
         Files.writeString(state.resolve("pgwatchdog-9000.record"), text);

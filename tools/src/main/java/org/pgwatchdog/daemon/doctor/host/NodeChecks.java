@@ -16,6 +16,7 @@ import java.util.Map;
 import org.pgwatchdog.bridge.conf.ConfEntry;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.DiskReserve;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.history.StateDirectoryWatch;
@@ -124,7 +125,9 @@ record NodeChecks(NodeSubject subject) {
                     fail(
                             "state_dir: cannot write to "
                                     + state
-                                    + ", so this node cannot vote: "
+                                    + (new DiskReserve(state).problem().isPresent()
+                                            ? ", so this node cannot vote: "
+                                            : ", so this node depends on its reserved space and records no events: ")
                                     + problem.getMessage(),
                             "free some space on its disk, or mount it so that the daemon's user may write there"));
         }
