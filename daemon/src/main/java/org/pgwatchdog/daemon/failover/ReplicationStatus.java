@@ -28,6 +28,20 @@ public record ReplicationStatus(
         Set<Integer> detached) {
     public static final ReplicationStatus NONE = new ReplicationStatus(List.of(), Optional.empty());
 
+    /// The result of a failover prediction.
+    public enum Verdict {
+        READY,
+        UNKNOWN,
+        NOT_POSSIBLE;
+
+        public static Verdict of(Forecast forecast) {
+            if (forecast.isReady()) {
+                return READY;
+            }
+            return forecast.unchecked() ? UNKNOWN : NOT_POSSIBLE;
+        }
+    }
+
     public ReplicationStatus {
         reports = List.copyOf(reports);
         detached = Set.copyOf(detached);
@@ -114,6 +128,7 @@ public record ReplicationStatus(
     private static JsonOut forecastJson(Forecast forecast) {
         return new JsonOut()
                 .put("ready", forecast.isReady())
+                .put("verdict", word(Verdict.of(forecast)))
                 .put("successor", forecast.successor() >= 0 ? forecast.successor() : null)
                 .put("lossBytes", forecast.lossBytes())
                 .put("synchronous", forecast.synchronous())

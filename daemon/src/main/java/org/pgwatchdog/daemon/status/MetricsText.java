@@ -11,6 +11,7 @@ import org.pgwatchdog.core.model.PoolConfig;
 import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.core.model.WitnessStanding;
 import org.pgwatchdog.daemon.failover.ReplicationStatus;
+import org.pgwatchdog.daemon.failover.ReplicationStatus.Verdict;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.vip.CallFigure;
@@ -241,6 +242,18 @@ public final class MetricsText {
                 "failover_ready",
                 "1 if a failover would succeed if the primary's host were lost now.",
                 bit(forecast.isReady()));
+        gauges("failover_verdict", "The failover prediction: ready, unknown or not-possible.");
+        for (Verdict verdict : Verdict.values()) {
+            sample(
+                    label("verdict", ReplicationStatus.word(verdict)),
+                    bit(verdict == Verdict.of(forecast)));
+        }
+        gauges(
+                "failover_unchecked",
+                "1 while the prediction is unknown, with the step that could not be checked.");
+        if (Verdict.of(forecast) == Verdict.UNKNOWN) {
+            sample(label("reason", HistoryEntry.plain(forecast.obstacle())), 1);
+        }
         gauge(
                 "failover_loss_bytes",
                 "Amount of the primary's WAL that the best standby has not received.",

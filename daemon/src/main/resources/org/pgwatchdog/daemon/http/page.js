@@ -51,7 +51,8 @@ function problems(s) {
     if (b.replication?.trouble) add("warn", [`PostgreSQL ${b.id}: `, word(b.replication.trouble.cause)], b.replication.trouble.remedy);
   }
   if (s.noPrimary) add("bad", ["There is no primary: ", word(s.noPrimary)]);
-  if (s.failover && !s.failover.ready) add("bad", ["A failover is not possible: ", word(s.failover.obstacle)]);
+  if (s.failover?.verdict === "unknown") add("warn", ["It is unknown whether a failover would succeed: ", word(s.failover.obstacle)]);
+  else if (s.failover && !s.failover.ready) add("bad", ["A failover is not possible: ", word(s.failover.obstacle)]);
   for (const w of s.failover?.warnings ?? []) {
     const listed = s.backends.find(b => b.id === w.backend)?.replication?.trouble;
     if (listed?.code !== w.code || listed.cause !== w.cause) add("warn", [`PostgreSQL ${w.backend}: `, word(w.cause)], w.remedy);
@@ -184,6 +185,7 @@ function showFailover(forecast) {
   const loss = forecast.synchronous ? "no acknowledged commit" : `up to ${bytes(forecast.lossBytes)} of WAL`;
   line.replaceChildren(forecast.ready
     ? el("span", "", `Failover: ready. PostgreSQL ${forecast.successor} would be promoted; ${loss} would be lost.`)
+    : forecast.verdict === "unknown" ? el("span", "warn", "Failover: unknown: ", word(forecast.obstacle), ".")
     : el("span", "bad", "Failover: NOT POSSIBLE: ", word(forecast.obstacle), "."));
 }
 

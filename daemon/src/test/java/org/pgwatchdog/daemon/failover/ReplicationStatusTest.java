@@ -36,7 +36,7 @@ class ReplicationStatusTest {
     void aReadyForecastNamesTheSuccessor() {
         assertJson(
                 new Forecast(0, 1, 16, true, "", List.of()),
-                "{ready:true,successor:1,lossBytes:16,synchronous:true,obstacle:null,warnings:[]}");
+                "{ready:true,verdict:ready,successor:1,lossBytes:16,synchronous:true,obstacle:null,warnings:[]}");
     }
 
     @Test
@@ -47,7 +47,7 @@ class ReplicationStatusTest {
                 new Forecast(0, 1, 0, false, "", List.of(new Forecast.Warning(1, trouble)))
                         .blockedBy("e\rf"),
                 """
-                {ready:false,successor:null,lossBytes:0,synchronous:false,obstacle:'e?f',
+                {ready:false,verdict:'not-possible',successor:null,lossBytes:0,synchronous:false,obstacle:'e?f',
                  warnings:[{backend:1,code:'replay-paused',cause:'a?b',remedy:'c?d'}]}
                 """);
     }

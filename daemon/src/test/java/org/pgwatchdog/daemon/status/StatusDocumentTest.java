@@ -372,6 +372,24 @@ class StatusDocumentTest {
     }
 
     @Test
+    void anUncheckedStepMakesTheForecastUnknown() {
+        var forecast = new Forecast(0, 1, 0, true, "node \"2\" is silent", List.of(), true);
+        StatusDocument document =
+                document(
+                        Samples.snapshot(WatchdogState.LEADER),
+                        REACH,
+                        true,
+                        new ReplicationStatus(List.of(), Optional.empty(), Optional.of(forecast)));
+
+        assertThat(document.toJson()).contains("\"ready\":false,\"verdict\":\"unknown\"");
+        assertThat(metrics(MetricsFormat.OPEN_METRICS, document))
+                .contains(
+                        "\npgwatchdog_failover_ready 0\n",
+                        "\npgwatchdog_failover_verdict{verdict=\"unknown\"} 1\n",
+                        "\npgwatchdog_failover_unchecked{reason=\"node \\\"2\\\" is silent\"} 1\n");
+    }
+
+    @Test
     void thereIsNoForecastWithoutManagedReplication() {
         assertThat(
                         json(document(Samples.snapshot(WatchdogState.LEADER)))

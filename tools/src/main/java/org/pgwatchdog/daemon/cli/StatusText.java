@@ -360,6 +360,8 @@ final class StatusText {
                             + " would be promoted; "
                             + loss
                             + " would be lost.\n");
+        } else if (forecast.isUnknown()) {
+            line("Failover:", "unknown: " + orDash(forecast.obstacle()) + ".", Tone.DOUBTFUL);
         } else {
             line("Failover:", "NOT POSSIBLE: " + orDash(forecast.obstacle()) + ".", Tone.BAD);
         }

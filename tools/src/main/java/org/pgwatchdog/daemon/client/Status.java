@@ -251,6 +251,7 @@ public record Status(
     /// What an automatic failover would do now. A status has it only with `manage_replication`.
     public record Failover(
             boolean ready,
+            @Nullable String verdict,
             @Nullable Integer successor,
             long lossBytes,
             boolean synchronous,
@@ -258,6 +259,11 @@ public record Status(
             List<Warning> warnings) {
         public Failover {
             warnings = requireNonNullElse(warnings, List.of());
+        }
+
+        /// Whether `obstacle` names a step that could not be checked, so that the failover may still succeed.
+        public boolean isUnknown() {
+            return "unknown".equals(verdict);
         }
     }
 

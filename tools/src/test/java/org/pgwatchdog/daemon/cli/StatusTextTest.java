@@ -355,6 +355,15 @@ class StatusTextTest {
     }
 
     @Test
+    void anUncheckedStepPromisesNothing() {
+        String failover =
+                "{ready:false,verdict:unknown,successor:1,synchronous:true,obstacle:'node 2 is silent'}";
+
+        assertThat(withFailover("primary", "null", failover))
+                .endsWith("\nFailover: unknown: node 2 is silent.");
+    }
+
+    @Test
     void anObstacleIsFollowedByTheWarningsThatAreNotTroubles() {
         String failover =
                 """
