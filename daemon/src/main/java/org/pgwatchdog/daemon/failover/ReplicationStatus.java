@@ -79,15 +79,27 @@ public record ReplicationStatus(
                 .max(Comparator.comparingLong(Report::timeline));
     }
 
-    /// How many bytes of the primary's log a standby has not replayed.
+    /// How many bytes of the primary's WAL a standby has not replayed; empty if it has WAL that the primary lacks.
     public OptionalLong lagBytes(int backend) {
         Optional<Report> standby = of(backend).filter(one -> one.is(Report.State.STANDBY));
         Optional<Report> primary = primary();
         return standby.isPresent()
                         && primary.isPresent()
                         && standby.get().systemId().equals(primary.get().systemId())
+                        && !hasOtherWal(standby.get(), primary.get())
                 ? OptionalLong.of(standby.get().lagBehind(primary.get()))
                 : OptionalLong.empty();
+    }
+
+    /// The reports are taken at different moments, so a healthy standby can appear to be ahead while it streams. Only its own
+    /// node can tell the difference, and reports it as a trouble.
+    private static boolean hasOtherWal(Report standby, Report primary) {
+        boolean keepsUp = standby.receiver().streams() && standby.timeline() == primary.timeline();
+        return switch (standby.trouble().code()) {
+            case AHEAD_OF_PRIMARY, SECOND_PRIMARY, NEEDS_REWIND, REWIND_REFUSED, REWIND_FAILED ->
+                    true;
+            default -> !keepsUp && !primary.hasAllOf(standby);
+        };
     }
 
     /// The member `replication` of a backend in the status document.

@@ -154,7 +154,7 @@ function nodeCard(s, node) {
 }
 
 /** The troubles that replace "writes" or "follows" in the description of a server. */
-const HALTED = new Map([["primary commits-wait", "commits wait"], ["primary wal-stalled", "WAL stalled"], ["standby replay-paused", "replay paused"]]);
+const HALTED = new Map([["primary commits-wait", "commits wait"], ["primary wal-stalled", "WAL stalled"], ["standby ahead-of-primary", "ahead of the primary"], ["standby replay-paused", "replay paused"]]);
 
 /** What a database says of itself, with manage_replication. */
 function replicationLines(r) {

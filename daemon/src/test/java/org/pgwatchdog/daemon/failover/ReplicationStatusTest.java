@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonParser;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.rules.Forecast;
@@ -30,6 +31,31 @@ class ReplicationStatusTest {
                 .hasValue(300);
         assertThat(status(new Forecast(3, -1, 0, false, "no answer", List.of())).lagBytes(1))
                 .isEmpty();
+    }
+
+    @Test
+    void aStandbyWithOtherWalHasNoLag() {
+        var ahead = new Trouble(Trouble.Code.AHEAD_OF_PRIMARY, "it is ahead", "");
+
+        assertThat(lagOf(standby(1, 900, Report.Activity.ABSENT))).isEmpty();
+        assertThat(lagOf(standby(2, 400, Report.Activity.ABSENT))).isEmpty();
+        assertThat(lagOf(standby(1, 900, Report.Activity.STREAMING).with(ahead))).isEmpty();
+        assertThat(lagOf(standby(1, 510, Report.Activity.STREAMING)))
+                .as("a later report")
+                .hasValue(0);
+    }
+
+    private static Report standby(long timeline, long lsn, Report.Activity activity) {
+        var server =
+                new Report.Server(
+                        15, lsn, new Report.Receiver(0, activity, "", true), "", List.of());
+        return new Report(
+                1, Report.State.STANDBY, "1", new WalPosition(timeline, lsn), server, Trouble.NONE);
+    }
+
+    private static OptionalLong lagOf(Report standby) {
+        return new ReplicationStatus(List.of(REPORTS.getFirst(), standby), Optional.empty())
+                .lagBytes(1);
     }
 
     @Test

@@ -379,6 +379,7 @@ final class StatusText {
         return switch (known.state() + " " + (trouble == null ? "" : trouble.code())) {
             case "primary commits-wait" -> Optional.of("commits wait");
             case "primary wal-stalled" -> Optional.of("WAL stalled");
+            case "standby ahead-of-primary" -> Optional.of("ahead of the primary");
             case "standby replay-paused" -> Optional.of("replay paused");
             default -> Optional.empty();
         };
