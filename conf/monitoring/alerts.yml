@@ -135,7 +135,7 @@ groups:
           severity: critical
         annotations:
           summary: There is no PostgreSQL primary; nothing can be written
-          runbook: Run `pgwatchdog events`; the last failover says why it ended without a primary.
+          runbook: Run `pgwatchdog status` on any node; the line "no primary" or the latest warnings give the reason.
 
       - alert: PgwatchdogPaused
         expr: max by (job) (pgwatchdog_paused) == 1

@@ -229,6 +229,7 @@ final class Database implements AutoCloseable {
                         REPLACE_PRIMARY,
                         SWITCH_OVER,
                         LEAVE,
+                        VACANCY,
                         BEGIN_MAINTENANCE,
                         END_MAINTENANCE,
                         RESTART,

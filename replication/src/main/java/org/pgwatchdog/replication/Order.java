@@ -44,6 +44,8 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         /// To the leader: take this backend out of service, because its host is about to shut down. An operator's order names
         /// no backend, and stands for all backends of the host on which it is given.
         LEAVE(240),
+        /// To the leader: say in the text of the reply why no standby has been promoted.
+        VACANCY(1),
         /// Turn maintenance mode on. An operator's order applies to all nodes, and a node's order to its receiver.
         BEGIN_MAINTENANCE(60),
         /// Turn maintenance mode off, in the same way.
@@ -80,6 +82,7 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         public boolean isForLeader() {
             return this == REPLACE_PRIMARY
                     || this == SWITCH_OVER
+                    || this == VACANCY
                     || this == LEAVE
                     || this == RESTART_PRIMARY;
         }

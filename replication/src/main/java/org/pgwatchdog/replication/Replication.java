@@ -227,6 +227,9 @@ public final class Replication implements AutoCloseable {
     }
 
     private Reply lead(Order order) {
+        if (order.kind() == Order.Kind.VACANCY) {
+            return Reply.done(-1, vacancy);
+        }
         try {
             for (int named : List.of(order.backend(), order.other())) {
                 if (named >= 0) {
@@ -386,9 +389,10 @@ public final class Replication implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /// Why this leader has promoted no standby, though there is no primary; empty if there is no such thing.
+    /// Why the leader has promoted no standby although there is no primary; empty if it gives no reason within a second.
     public Optional<String> vacancy() {
-        return Optional.of(vacancy).filter(text -> !text.isEmpty());
+        return Optional.of(carryOut(Order.of(Order.Kind.VACANCY, -1)).text())
+                .filter(text -> !text.isEmpty());
     }
 
     /// What an automatic failover would do now.

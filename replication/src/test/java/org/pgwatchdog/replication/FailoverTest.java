@@ -91,6 +91,7 @@ class FailoverTest {
             assertThat(reply.failure().cause())
                     .contains("a committed transaction may exist only on backend 2");
             assertThat(trio.leader().vacancy().orElseThrow()).contains("promote --force");
+            assertThat(trio.node(1).vacancy().orElseThrow()).contains("promote --force");
             assertThat(trio.report(1).state()).isEqualTo(Report.State.STANDBY);
             trio.loseForGood(0);
             trio.paused = false;

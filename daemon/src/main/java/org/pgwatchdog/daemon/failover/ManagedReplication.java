@@ -141,13 +141,19 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
                 .orElseGet(() -> maintenance().setEverywhere(begins, order.forced()));
     }
 
-    /// The databases for a status. Blocks for half a second at most.
+    /// The databases for a status. Blocks for half a second at most, and for another second if there is no primary.
     public ReplicationStatus status() {
         List<Report> reports = replication.reports();
+        var advice =
+                new StatusAdvice(
+                        reports,
+                        cluster.view(),
+                        cluster.localRecord().record().primary(),
+                        cluster.nodes().stream().filter(id -> !cluster.isReachable(id)).toList());
         return new ReplicationStatus(
-                reports,
-                replication.vacancy(),
-                Optional.of(replication.forecast(reports)),
+                reports.stream().map(advice::adapt).toList(),
+                advice.vacancy(replication::vacancy),
+                Optional.of(advice.adapt(replication.forecast(reports))),
                 cluster.localRecord().record().detached());
     }
 

@@ -18,7 +18,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// The databases as a status shows them.
 ///
 /// @param reports one for each backend in use; none without `manage_replication`
-/// @param vacancy why the cluster has no primary, if this node leads and knows it
+/// @param vacancy why the cluster has no primary, and how to get one
 /// @param forecast what a failover would do now; empty without `manage_replication`
 /// @param detached the standbys that an operator has detached, according to this node's copy of the cluster record
 public record ReplicationStatus(
@@ -61,7 +61,7 @@ public record ReplicationStatus(
     /// Whether this node or the node of any backend is in maintenance mode.
     public boolean isInMaintenance() {
         return MaintenanceMode.isReported(reports)
-                || forecast.filter(it -> it.obstacle().equals(MaintenanceMode.OBSTACLE))
+                || forecast.filter(it -> it.obstacle().startsWith(StatusAdvice.MAINTENANCE))
                         .isPresent();
     }
 

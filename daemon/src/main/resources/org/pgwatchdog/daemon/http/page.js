@@ -58,7 +58,7 @@ function problems(s) {
     if (listed?.code !== w.code || listed.cause !== w.cause) add("warn", [`PostgreSQL ${w.backend}: `, word(w.cause)], w.remedy);
   }
   if (s.paused) add("warn", ["The cluster is paused: there are no elections, and the virtual IP does not move"], "pgwatchdog resume");
-  if (s.maintenance) add("warn", ["Maintenance mode: PostgreSQL is neither failed over nor fenced"], "pgwatchdog maintenance off");
+  if (s.maintenance) add("warn", ["Maintenance mode: PostgreSQL is neither failed over nor fenced"]);
   return found;
 }
 

@@ -1,0 +1,124 @@
+package org.pgwatchdog.daemon.failover;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Forecast;
+import org.pgwatchdog.replication.rules.MaintenanceMode;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Trouble;
+
+/// Adapts the advice in a status to the state of the whole cluster, so that it names no command that would be refused.
+///
+/// @param recordedPrimary the primary according to the cluster record; negative if unknown
+/// @param missingNodes the nodes that this node cannot reach
+record StatusAdvice(
+        List<Report> reports, ClusterView view, int recordedPrimary, List<NodeId> missingNodes) {
+    /// How the obstacle of maintenance mode begins, whatever advice follows.
+    static final String MAINTENANCE = "maintenance mode is on";
+
+    /// A node without a leader knows of no primary, although the other nodes may have one.
+    private boolean lacksPrimary() {
+        return reports.stream()
+                .filter(one -> !view.inTouch() || one.backend() == view.primary())
+                .noneMatch(one -> one.is(Report.State.PRIMARY));
+    }
+
+    /// Why the cluster has no primary, and how to get one.
+    ///
+    /// @param ofLeader asks the leader for its reason; not called while the primary answers
+    Optional<String> vacancy(Supplier<Optional<String>> ofLeader) {
+        if (!lacksPrimary()) {
+            return Optional.empty();
+        }
+        if (!view.inTouch()) {
+            return Optional.of(
+                    "no standby can be promoted without a leader that has a quorum; check the network, and start"
+                            + " pgwatchdog and Pgpool-II on "
+                            + (missingNodes.isEmpty()
+                                    ? "all nodes"
+                                    : listOf("node", missingNodes)));
+        }
+        return ofLeader.get()
+                .or(this::ownReason)
+                .map(reason -> withAbsentServers(withMaintenanceAdvice(reason)));
+    }
+
+    /// The leader gives no reason during its first attempt, or if it is of an earlier release.
+    private Optional<String> ownReason() {
+        if (view.primary() >= 0) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                MaintenanceMode.isReported(reports)
+                        ? MaintenanceMode.OBSTACLE
+                        : "the leader has not promoted a standby yet");
+    }
+
+    private String withAbsentServers(String reason) {
+        List<String> absent =
+                reports.stream()
+                        .filter(one -> one.is(Report.State.UNKNOWN) || one.is(Report.State.STOPPED))
+                        .map(one ->
+                                one.backend()
+                                        + (one.backend() == recordedPrimary
+                                                ? " (the last primary)"
+                                                : ""))
+                        .toList();
+        return absent.isEmpty()
+                ? reason
+                : "if possible, start " + listOf("backend", absent) + "; " + reason;
+    }
+
+    /// The forecast, with a way out of maintenance mode that works now.
+    Forecast adapt(Forecast forecast) {
+        return forecast.obstacle().equals(MaintenanceMode.OBSTACLE)
+                ? forecast.blockedBy(withMaintenanceAdvice(forecast.obstacle()))
+                : forecast;
+    }
+
+    private String withMaintenanceAdvice(String text) {
+        String choice;
+        if (!missingNodes.isEmpty()) {
+            choice =
+                    "start "
+                            + listOf("node", missingNodes)
+                            + ", or make sure that PostgreSQL is stopped there";
+        } else if (MaintenanceMode.objectionToEnding(reports).isPresent()) {
+            choice =
+                    "have exactly one backend run as the primary, or leave the choice to the cluster";
+        } else {
+            return text;
+        }
+        return text.replace(
+                MaintenanceMode.OBSTACLE,
+                MAINTENANCE
+                        + "; to end it, first "
+                        + choice
+                        + " and run: pgwatchdog maintenance off --force");
+    }
+
+    /// The report, with a note if its remedy needs a primary. `database follow` can start a stopped server without one.
+    Report adapt(Report report) {
+        Trouble trouble = report.trouble();
+        boolean needsPrimary =
+                trouble.remedy().contains("database copy")
+                        || (trouble.remedy().contains("database follow")
+                                && trouble.code() != Trouble.Code.STOPPED);
+        return needsPrimary && lacksPrimary()
+                ? report.with(
+                        new Trouble(
+                                trouble.code(),
+                                trouble.cause(),
+                                trouble.remedy()
+                                        + " (this command must wait until the cluster has a primary)"))
+                : report;
+    }
+
+    private static String listOf(String noun, List<?> items) {
+        return items.stream().map(item -> noun + " " + item).collect(Collectors.joining(" and "));
+    }
+}
