@@ -210,6 +210,13 @@ final class Database implements AutoCloseable {
                     long bytes = size();
                     return new Reply(Trouble.NONE, "", report(), WalHistory.NONE, bytes, false);
                 }
+                case TRY_PORT -> {
+                    String failure =
+                            local.isPresent()
+                                    ? BlockedPort.tryToConnect(plan.member(order.other()))
+                                    : "";
+                    return new Reply(Trouble.NONE, failure, report(), WalHistory.NONE, 0, false);
+                }
                 case SETTINGS -> {
                     return Restarts.settings(this, sql);
                 }

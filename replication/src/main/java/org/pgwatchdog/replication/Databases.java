@@ -12,14 +12,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
+import java.util.function.UnaryOperator;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Fitness;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Rehearsal;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Rollback;
+import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
 
 /// Gets an order to any database: directly on this host, else to the node beside it, else by SQL. Keeps the last report of
@@ -64,7 +69,7 @@ final class Databases implements AutoCloseable {
             database.local()
                     .map(server ->
                             new SynchronousKeeper(
-                                    database, server, records, cluster, limits, plan.names()))
+                                    database, server, this, cluster, limits, plan.names()))
                     .ifPresent(keeper -> synchronousKeepers.put(id, keeper));
             keepers.put(
                     id,
@@ -102,6 +107,38 @@ final class Databases implements AutoCloseable {
         return records;
     }
 
+    /// The warning about a server that streams from this one under the name of a backend.
+    Trouble foreignStandbyOf(Report server) {
+        SynchronousKeeper keeper = synchronousKeepers.get(server.backend());
+        return keeper == null || !server.is(Report.State.PRIMARY)
+                ? Trouble.NONE
+                : keeper.foreignStandby();
+    }
+
+    /// Updates the record if this server is its primary and has gone back in time.
+    ///
+    /// @param earlier a version of the record that is older than the report
+    void reviewPrimary(ClusterRecord earlier, Report server) {
+        UnaryOperator<ClusterRecord> review =
+                record ->
+                        record.bound().equals(earlier.bound())
+                                ? Rollback.review(
+                                        record,
+                                        server,
+                                        server.has(Details.Flag.MAINTENANCE),
+                                        plan.names())
+                                : record;
+        if (!review.apply(earlier).equals(earlier) && records.update(review)) {
+            cluster.tell(
+                    true,
+                    "backend "
+                            + server.backend()
+                            + " runs as the primary without the cluster's WAL up to "
+                            + earlier.bound().confirmed()
+                            + ", as after a restore or a major upgrade");
+        }
+    }
+
     /// Has the keepers look now.
     void hurry() {
         synchronousKeepers.values().forEach(SynchronousKeeper::hurry);
@@ -128,7 +165,12 @@ final class Databases implements AutoCloseable {
     /// @param hostLost whether to assume that the primary's host fails, and not only its server
     Forecast forecast(Collection<Report> reports, boolean hostLost) {
         Forecast forecast =
-                Rehearsal.forecast(plan.names(), limits, cluster.view(), reports, records.local());
+                Rehearsal.forecast(
+                        plan.names(),
+                        limits,
+                        cluster.view(),
+                        reports,
+                        records.localForOlderReports());
         if (cluster.isInMaintenance()) {
             return forecast.blockedBy(MaintenanceMode.OBSTACLE);
         }

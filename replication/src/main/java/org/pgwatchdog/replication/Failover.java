@@ -167,6 +167,10 @@ final class Failover {
                             .forEach(reply -> heard(reply.join()));
             case Succession.Step.CatchUp(int backend, int source) -> catchUp(backend, source);
             case Succession.Step.Promote(int backend) -> {
+                long highest =
+                        Math.max(
+                                databases.highestTimelineBesides(backend),
+                                record.highestTimelineBesides(backend));
                 if (!recordSuccessor(Objects.requireNonNull(reports.get(backend)))) {
                     obstacle = "the cluster record could not be written";
                     lookAgain();
@@ -177,7 +181,7 @@ final class Failover {
                         Objects.requireNonNull(reports.get(backend)),
                         reports,
                         succession.lossBytes());
-                long highest = databases.highestTimelineBesides(backend);
+
                 long own = Objects.requireNonNull(reports.get(backend)).timeline();
                 databases.noteTimeline(backend, Math.max(own, highest) + 1);
                 if (!heard(databases.send(Order.of(Order.Kind.PROMOTE, backend, (int) highest)))) {
@@ -266,17 +270,21 @@ final class Failover {
     /// Finishes the failover and points the standbys at the new primary. This is done immediately, because with
     /// synchronous replication no commit completes until a standby streams from the new primary.
     private Reply done(int primary) {
-        if (wish.forced() && record.isInUse() && record.primary() != primary) {
-            long timeline = Objects.requireNonNull(reports.get(primary)).timeline();
-            record =
-                    databases
-                            .records()
-                            .replace(record, record.writtenBy(primary, timeline, Set.of()));
+        Report chosen = Objects.requireNonNull(reports.get(primary));
+        if (wish.forced()
+                && record.isInUse()
+                && (record.primary() != primary || !record.bound().isReachedBy(chosen))) {
+            ClusterRecord next = record.accepting(chosen, names);
+            notes.add(
+                    databases.records().replace(record, next).equals(next)
+                            ? "the loss of any commits that it lacks is accepted"
+                            : "the cluster record could not be written, so repeat this command");
         }
         List<CompletableFuture<Reply>> told =
                 reports.values().stream()
                         .filter(one -> one.is(Report.State.STANDBY) && one.receiver().isCutOff())
-                        .filter(Objects.requireNonNull(reports.get(primary))::hasAllOf)
+                        .filter(one ->
+                                chosen.hasAllOf(one) && !record.forked().contains(one.backend()))
                         .map(one ->
                                 databases.post(Order.of(Order.Kind.FOLLOW, one.backend(), primary)))
                         .toList();

@@ -12,6 +12,7 @@ import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Rollback;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
@@ -122,7 +123,7 @@ final class Keeper implements AutoCloseable {
         return new Reply(
                 reply.failure(),
                 reply.text(),
-                withNodeFlags(withBacklog(report)),
+                withNodeFlags(withWarnings(report)),
                 reply.history(),
                 reply.bytes(),
                 stillBusy);
@@ -134,11 +135,12 @@ final class Keeper implements AutoCloseable {
         return report.with(unfenced ? details.with(Flag.MAINTENANCE) : details);
     }
 
-    private Report withBacklog(Report report) {
+    private Report withWarnings(Report report) {
         return report.with(
                 report.details()
                         .with(backlog.map(ArchiveBacklog::warning).orElse(Trouble.NONE))
-                        .with(inherited.map(InheritedWal::warning).orElse(Trouble.NONE)));
+                        .with(inherited.map(InheritedWal::warning).orElse(Trouble.NONE))
+                        .with(databases.foreignStandbyOf(report)));
     }
 
     private void run() {
@@ -165,7 +167,10 @@ final class Keeper implements AutoCloseable {
         }
         long failoverOrders = database.failoverOrders();
         ClusterView view = cluster.view();
+        ClusterRecord earlier = databases.records().local();
         Report own = withNodeFlags(database.report());
+        databases.reviewPrimary(earlier, own);
+        upkeep.compareWith(earlier);
         Reply source =
                 upkeep.needsPrimary(view, own)
                         ? databases.send(Order.of(Order.Kind.INSPECT, view.primary()))
@@ -178,7 +183,7 @@ final class Keeper implements AutoCloseable {
         Upkeep.Step step =
                 upkeep.next(Polling.since(started), view, own, source.report(), source.history());
         publish();
-        tellNewWarnings(withBacklog(own));
+        tellNewWarnings(withWarnings(own));
         if (view.inTouch() && own.streamsFrom(view.primary())) {
             backlog.ifPresent(it -> it.advance(own.timeline()));
         } else if (own.is(Report.State.PRIMARY) && database.wasToldToPromote() && isAnyHostLost()) {
@@ -217,6 +222,9 @@ final class Keeper implements AutoCloseable {
         Trouble result = Trouble.NONE;
         rewinds = step == Upkeep.Step.REWIND;
         try {
+            if (rewinds || (step == Upkeep.Step.COPY && upkeep.order() != Upkeep.Order.COPY)) {
+                requireNoLoss(basis);
+            }
             if (rewinds) {
                 long divergence = basis.history().divergenceOf(basis.own(), basis.primary());
                 backlog.ifPresent(it -> it.drain(divergence, ARCHIVE_BEFORE_REWIND));
@@ -230,6 +238,27 @@ final class Keeper implements AutoCloseable {
         if (!closed) {
             upkeep.ended(Polling.since(started), step, result);
             publish();
+        }
+    }
+
+    /// This node's copy of the record can be outdated, so a majority is asked before WAL is discarded.
+    private void requireNoLoss(StandbyActions.Basis basis) throws StepFailure {
+        if (basis.own().is(Report.State.AWAITS_COPY) || !databases.records().isRelevant()) {
+            return;
+        }
+        ClusterRecord record = databases.records().read();
+        Report primary = databases.look(basis.primary().backend());
+        if (!primary.is(Report.State.PRIMARY)) {
+            throw StepFailure.of(
+                    "the server is left as it is, because the primary no longer answers");
+        }
+        Trouble loss =
+                Rollback.ofStandby(
+                        record.isUnknown() ? databases.records().local() : record,
+                        basis.own(),
+                        primary);
+        if (!loss.isNone()) {
+            throw new StepFailure(loss);
         }
     }
 

@@ -55,7 +55,9 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         /// Restart without a change of the role. A standby is detached meanwhile. A primary requires maintenance mode.
         RESTART(400),
         /// To the leader: restart this primary without a switchover, in maintenance mode.
-        RESTART_PRIMARY(600);
+        RESTART_PRIMARY(600),
+        /// Report, and try to connect to the port of the other backend. The text of the reply is empty if that succeeds.
+        TRY_PORT(3);
 
         private final int seconds;
 

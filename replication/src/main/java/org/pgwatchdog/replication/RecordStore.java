@@ -15,10 +15,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.RecordCopy;
 import org.pgwatchdog.replication.rules.SynchronousMode;
+import org.pgwatchdog.replication.rules.WalBound;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,10 +40,19 @@ final class RecordStore {
 
     private static final int BACKOFF_MILLIS_MAX = 40;
 
+    /// Longer than the age of any report in a status.
+    private static final Duration REPORT_AGE = Duration.ofSeconds(13);
+
     private final Supplier<List<RecordMember>> membership;
     private final Supplier<RecordCopy> localCopy;
     private final SynchronousMode mode;
     private final AtomicLong highestRound = new AtomicLong();
+
+    /// Two samples of the local bound, of which the older was taken at least [#REPORT_AGE] ago.
+    private WalBound olderBound = WalBound.NONE;
+
+    private WalBound newerBound = WalBound.NONE;
+    private TimeLimit untilSample = new TimeLimit(Duration.ZERO);
 
     RecordStore(
             Supplier<List<RecordMember>> membership,
@@ -55,6 +66,22 @@ final class RecordStore {
     /// This node's own copy, which can be out of date. Returns at once.
     ClusterRecord local() {
         return localCopy.get().record();
+    }
+
+    /// This node's own copy with an earlier bound. Compared with the current bound, a server whose report is a few
+    /// seconds old would seem to lack WAL. Returns at once.
+    synchronized ClusterRecord localForOlderReports() {
+        ClusterRecord record = local();
+        return record.with(record.bound().limitedTo(olderBound), record.forked());
+    }
+
+    /// Must be called regularly for [#localForOlderReports].
+    synchronized void sampleBound() {
+        if (untilSample.spent()) {
+            olderBound = newerBound;
+            newerBound = local().bound();
+            untilSample = new TimeLimit(REPORT_AGE);
+        }
     }
 
     /// Whether the cluster may have a record. The setting alone does not tell, because the nodes get a new one in turn.

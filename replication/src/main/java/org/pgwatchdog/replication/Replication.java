@@ -14,12 +14,14 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.LogicalSlots;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Rollback;
 import org.pgwatchdog.replication.rules.Succession;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 
@@ -270,6 +272,7 @@ public final class Replication implements AutoCloseable {
         pause = WATCH;
         rehearseOnce();
         samplePrimary();
+        databases.records().sampleBound();
         ClusterView view = cluster.view();
         if (!isVacant(view)) {
             states = List.of();
@@ -383,10 +386,25 @@ public final class Replication implements AutoCloseable {
 
     /// Why the end of maintenance mode would change the primary, which the operator may not expect; empty if it would not.
     public Optional<String> whyMaintenanceMustLast() {
+        ClusterRecord earlier = databases.records().read();
         Collection<Report> reports = databases.lookAtAll().values();
-        return cluster.isInMaintenance() || MaintenanceMode.isReported(reports)
-                ? MaintenanceMode.objectionToEnding(reports)
-                : Optional.empty();
+        if (!cluster.isInMaintenance() && !MaintenanceMode.isReported(reports)) {
+            return Optional.empty();
+        }
+        reports.forEach(one -> databases.reviewPrimary(earlier, one));
+        Optional<String> choice = Rollback.openChoice(databases.records().read());
+        if (choice.isPresent()) {
+            return Optional.of(
+                    choice.get()
+                            + ". First repeat this command with --force, which stops the primary");
+        }
+        // The cluster loses nothing if it brings a primary that was set back up to date.
+        boolean catchesUp =
+                reports.stream().anyMatch(one -> Rollback.isHeldBack(earlier, one))
+                        && reports.stream().noneMatch(one -> one.is(Report.State.PRIMARY))
+                        && reports.stream()
+                                .anyMatch(one -> one.answers() && earlier.bound().isReachedBy(one));
+        return catchesUp ? Optional.empty() : MaintenanceMode.objectionToEnding(reports);
     }
 
     /// Why the leader has promoted no standby although there is no primary; empty if it gives no reason within a second.

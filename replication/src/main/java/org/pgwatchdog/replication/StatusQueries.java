@@ -39,7 +39,11 @@ final class StatusQueries {
             """
             SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8), pg_current_wal_flush_lsn() - '0/0',
               current_setting('synchronous_standby_names'), %s,
-              pid, application_name, state = 'streaming', sync_priority > 0, coalesce(flush_lsn - '0/0', 0)
+              pid, application_name, state = 'streaming', sync_priority > 0, coalesce(flush_lsn - '0/0', 0),
+              least(coalesce(flush_lsn, '0/0'), coalesce(replay_lsn, '0/0')) - '0/0',
+              coalesce(host(client_addr) || ' port ' || client_port, 'a local socket'),
+              pg_current_wal_insert_lsn() - '0/0', (SELECT checkpoint_lsn - '0/0' FROM pg_control_checkpoint()),
+              (SELECT system_identifier FROM pg_control_system()), pg_postmaster_start_time()
             FROM (SELECT WHERE NOT pg_is_in_recovery() OFFSET 0) server LEFT JOIN pg_stat_replication ON true\
             """
                     .formatted(CHECKPOINTER_IS_BUSY);
@@ -317,17 +321,37 @@ final class StatusQueries {
                                         plan.backendNamed(row.get(5)),
                                         row.get(6).equals("t"),
                                         row.get(7).equals("t"),
-                                        Long.parseLong(row.get(8))))
+                                        Long.parseLong(row.get(8)),
+                                        recordEnd(row.get(9)),
+                                        row.get(10)))
                         .toList();
-        return rows.stream()
-                .findFirst()
-                .map(row ->
-                        new Confirmations(
-                                hex(row.get(0)),
-                                Long.parseLong(row.get(1)),
-                                row.get(2),
-                                row.get(3).equals("t"),
-                                senders));
+        if (rows.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> row = rows.getLast();
+        long timeline = hex(row.get(0));
+        timelines.serverStartedAt(row.get(14));
+        boolean allFlushed = row.get(11).equals(row.get(1));
+        var wal =
+                new Confirmations.Wal(
+                        row.get(13),
+                        timelines.history(timeline),
+                        recordEnd(row.get(allFlushed ? 11 : 12)));
+        return Optional.of(
+                new Confirmations(
+                        timeline,
+                        Long.parseLong(row.get(1)),
+                        row.get(2),
+                        row.get(3).equals("t"),
+                        senders,
+                        wal));
+    }
+
+    /// After a WAL switch, PostgreSQL reports the end of the segment, although the last record in the file ends earlier.
+    /// Segment sizes are multiples of 1 MB.
+    private static long recordEnd(String lsn) {
+        long end = Long.parseLong(lsn);
+        return end % (1 << 20) == 0 ? 0 : end;
     }
 
     /// The log of a primary on this timeline.

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,7 @@ import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.SynchronousSet;
 import org.pgwatchdog.replication.rules.SynchronousSet.Step;
+import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.session.SessionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,13 +39,20 @@ final class SynchronousKeeper implements AutoCloseable {
 
     private final Database database;
     private final LocalServer server;
+    private final Databases databases;
     private final RecordStore records;
+    private final BlockedPort blockedPort;
     private final Cluster cluster;
     private final FailoverLimits limits;
     private final Map<Integer, String> names;
     private final int backend;
     private final Thread thread;
     private final long started = System.nanoTime();
+
+    /// The reports that the check of the WAL senders has requested, by backend.
+    private final Map<Integer, CompletableFuture<Reply>> requested = new TreeMap<>();
+
+    private volatile Trouble foreignStandby = Trouble.NONE;
     private volatile boolean closed;
     private volatile long hurriedAt = started;
 
@@ -59,17 +69,19 @@ final class SynchronousKeeper implements AutoCloseable {
     SynchronousKeeper(
             Database database,
             LocalServer server,
-            RecordStore records,
+            Databases databases,
             Cluster cluster,
             FailoverLimits limits,
             Map<Integer, String> names) {
         this.database = database;
         this.server = server;
-        this.records = records;
+        this.databases = databases;
+        this.records = databases.records();
         this.cluster = cluster;
         this.limits = limits;
         this.names = names;
         this.backend = database.member().backend();
+        this.blockedPort = new BlockedPort(databases, backend, names.keySet());
         this.thread =
                 Thread.ofPlatform().daemon().name("synchronous-" + backend).unstarted(this::run);
     }
@@ -82,6 +94,11 @@ final class SynchronousKeeper implements AutoCloseable {
     void hurry() {
         hurriedAt = System.nanoTime();
         LockSupport.unpark(thread);
+    }
+
+    /// The warning about a server that streams from this primary under the name of a backend. Returns at once.
+    Trouble foreignStandby() {
+        return foreignStandby;
     }
 
     private void run() {
@@ -116,6 +133,7 @@ final class SynchronousKeeper implements AutoCloseable {
         }
         prepared = false;
         long failoverOrders = database.failoverOrders();
+        passOnReports();
         Optional<Confirmations> own = database.confirmations();
         if (own.isEmpty()) {
             rules = null;
@@ -125,9 +143,31 @@ final class SynchronousKeeper implements AutoCloseable {
         if (current == null || current.timeline() != own.get().timeline()) {
             current = new SynchronousSet(backend, limits, names, Polling.since(started), own.get());
             rules = current;
+            requested.clear();
         }
         current.noteCopy(records.local());
-        return take(current, current.next(Polling.since(started), view, own.get()), failoverOrders);
+        Step step = current.next(Polling.since(started), view, own.get());
+        foreignStandby = current.senders().warning();
+        current.senders()
+                .reportsToRequest()
+                .forEach(id -> requested.put(id, databases.postLook(id)));
+        return take(current, step, failoverOrders);
+    }
+
+    private void passOnReports() {
+        for (Map.Entry<Integer, CompletableFuture<Reply>> entry :
+                Map.copyOf(requested).entrySet()) {
+            if (rules != null && entry.getValue().isDone()) {
+                requested.remove(entry.getKey());
+                rules.senders()
+                        .answered(
+                                entry.getKey(),
+                                entry.getValue()
+                                        .thenApply(Reply::report)
+                                        .exceptionally(_ -> Report.unknown(-1))
+                                        .join());
+            }
+        }
     }
 
     private void refresh(ClusterView view) {
@@ -170,10 +210,7 @@ final class SynchronousKeeper implements AutoCloseable {
                 return briefly ? BRIEF : CALM;
             }
             case Step.Store(ClusterRecord expected, ClusterRecord next) -> {
-                ClusterRecord result = records.replace(expected, next);
-                current.stored(result);
-                tellRecord(result, result.equals(next));
-                return result.isUnknown() ? CALM : Duration.ZERO;
+                return store(current, expected, next);
             }
             case Step.Configure(String setting) -> configure(current, setting, failoverOrders);
             case Step.Checkpoint _ -> {
@@ -185,6 +222,20 @@ final class SynchronousKeeper implements AutoCloseable {
             }
         }
         return BRIEF;
+    }
+
+    private Duration store(SynchronousSet current, ClusterRecord expected, ClusterRecord next) {
+        boolean goesAlone = next.standbys().isEmpty() && !expected.standbys().isEmpty();
+        if (goesAlone
+                && !cluster.isInMaintenance()
+                && blockedPort.expectsFailover(cluster.view())) {
+            tell(true, "cannot be reached from the other hosts; its commits wait for the failover");
+            return BRIEF;
+        }
+        ClusterRecord result = records.replace(expected, next);
+        current.stored(result);
+        tellRecord(result, result.equals(next));
+        return result.isUnknown() ? CALM : Duration.ZERO;
     }
 
     /// A failover that has begun meanwhile relies on the setting that it has seen.
@@ -231,12 +282,14 @@ final class SynchronousKeeper implements AutoCloseable {
             String standbys =
                     record.standbys().stream()
                             .map(id -> "backend " + id)
-                            .collect(Collectors.joining(" or "));
+                            .collect(
+                                    Collectors.joining(record.confirmations() > 1 ? ", " : " or "));
+            String count = record.confirmations() > 1 ? record.confirmations() + " of " : "";
             tell(
                     standbys.isEmpty(),
                     standbys.isEmpty()
                             ? "has no synchronous standby; no standby is promoted automatically until one has caught up"
-                            : "has its commits confirmed by " + standbys);
+                            : "has its commits confirmed by " + count + standbys);
         }
     }
 

@@ -57,7 +57,8 @@ public final class ReplicationWiring {
                     case ON -> SynchronousMode.ON;
                     case STRICT -> SynchronousMode.STRICT;
                 },
-                ranksOf(settings));
+                ranksOf(settings),
+                settings.synchronousCount());
     }
 
     /// Among backends of equal priority, one with `DISALLOW_TO_FAILOVER` comes last, because it could not be replaced as the primary.

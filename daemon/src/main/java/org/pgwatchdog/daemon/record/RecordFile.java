@@ -20,7 +20,8 @@ import org.slf4j.LoggerFactory;
 final class RecordFile implements RecordMember {
     private static final Logger LOG = LoggerFactory.getLogger(RecordFile.class);
     private static final String HEADER = "pgwatchdog record 1";
-    private static final List<String> READABLE_HEADERS = List.of(HEADER, "pgwatchdog record 2");
+    private static final String HEADER_2 = "pgwatchdog record 2";
+    private static final List<String> READABLE_HEADERS = List.of(HEADER, HEADER_2);
     private static final int FILE_BYTES_MAX = 4096;
 
     /// How long a request waits for an earlier write. If the disk hangs, later requests fail instead of accumulating.
@@ -76,7 +77,8 @@ final class RecordFile implements RecordMember {
         }
         try {
             RecordCopy next = copy.after(request);
-            OwnFiles.replace(file, HEADER + "\n" + next.format() + "\n");
+            OwnFiles.replace(
+                    file, (next.isFormat1() ? HEADER : HEADER_2) + "\n" + next.format() + "\n");
             copy = next;
             return next;
         } finally {

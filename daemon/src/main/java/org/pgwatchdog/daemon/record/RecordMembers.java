@@ -29,6 +29,10 @@ public final class RecordMembers implements PeerOrders, AutoCloseable {
     /// Marks a request for the cluster record. Database commands use the same channel, and are JSON objects.
     private static final String PREFIX = "record ";
 
+    /// The same for a request and an answer in format 2. To an earlier release it is a record request that it cannot
+    /// parse, to which it gives an empty answer.
+    private static final String PREFIX_2 = PREFIX + "2 ";
+
     private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
 
     private final PeerOrders peers;
@@ -80,7 +84,10 @@ public final class RecordMembers implements PeerOrders, AutoCloseable {
 
     private RecordCopy ask(NodeId peer, RecordCopy request) throws IOException {
         try {
-            byte[] reply = order(peer, bytes(PREFIX + request.format()), ANSWER_MAX).get();
+            byte[] reply = order(peer, bytes(PREFIX_2 + request.format()), ANSWER_MAX).get();
+            if (reply.length == 0) {
+                reply = order(peer, bytes(PREFIX + request.inFormat1().format()), ANSWER_MAX).get();
+            }
             return RecordCopy.parse(new String(reply, StandardCharsets.UTF_8))
                     .orElseThrow(() -> new IOException("node " + peer + " stores no record"));
         } catch (ExecutionException e) {
@@ -96,16 +103,20 @@ public final class RecordMembers implements PeerOrders, AutoCloseable {
         if (!text.startsWith(PREFIX)) {
             return otherOrders.apply(peer, order);
         }
+        boolean format2 = text.startsWith(PREFIX_2);
         Optional<RecordCopy> request =
-                RecordCopy.parse(text.substring(PREFIX.length())).filter(this::takesPart);
+                RecordCopy.parse(text.substring((format2 ? PREFIX_2 : PREFIX).length()))
+                        .filter(this::takesPart);
         if (request.isEmpty()) {
             return new byte[0];
         }
         try {
-            return bytes(file.exchange(request.get()).format());
+            RecordCopy answer = file.exchange(request.get());
+            return bytes((format2 ? answer : answer.inFormat1()).format());
         } catch (IOException e) {
             LOG.warn("could not store the cluster record: {}", e.toString());
-            return new byte[0];
+            // An empty answer would make the peer repeat the request in format 1.
+            return bytes("failed");
         }
     }
 

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /// Short texts by name, each of which changes only by comparison. Thread-safe; calls block.
 ///
-/// A text has up to 200 letters, digits and `.,=-`, and no text is ever written twice.
+/// A text has up to 250 letters, digits and `.,=-`, and no text is ever written twice.
 interface Registers extends AutoCloseable {
     /// A text, and the version that names it.
     record Value(String version, String text) {}

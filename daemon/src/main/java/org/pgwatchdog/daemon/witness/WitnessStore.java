@@ -75,8 +75,24 @@ public final class WitnessStore implements AutoCloseable {
 
     /// Acts as a member of the cluster record, in a register of its own. The caller's node evaluates the request, and a
     /// conditional write makes the update atomic.
+    ///
+    /// That register stays in format 1, so that a node of an earlier release can still use it. A second register has the
+    /// whole record, and counts only if it has the same ballot.
     public RecordCopy exchange(RecordCopy request) throws IOException {
         String name = "database-" + text.cluster();
+        RecordCopy decisive = exchange(name, request.inFormat1());
+        if (decisive.isBlank()) {
+            return decisive;
+        }
+        boolean accepted = !request.isBlank() && decisive.grants(request);
+        RecordCopy whole =
+                exchange(name + "-2", accepted && !request.isFormat1() ? request : RecordCopy.READ);
+        return whole.accepted().equals(decisive.accepted())
+                ? new RecordCopy(decisive.promised(), decisive.accepted(), whole.record())
+                : decisive;
+    }
+
+    private RecordCopy exchange(String name, RecordCopy request) throws IOException {
         for (int attempt = 0; attempt < EXCHANGE_ATTEMPTS; attempt++) {
             Optional<Registers.Value> found = tried().read(name);
             RecordCopy before = found.isEmpty() ? RecordCopy.BLANK : copyIn(name, found.get());

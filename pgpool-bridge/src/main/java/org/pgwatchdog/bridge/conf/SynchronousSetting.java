@@ -17,7 +17,13 @@ public enum SynchronousSetting {
     /// With fewer nodes and no witness store, the cluster record has no majority after a failure.
     public static final int NODES_MIN = 3;
 
-    static final List<Parameter> OWN = List.of(Parameter.choice(NAME, "off", "on", "strict"));
+    /// The name of the parameter for the number of standbys that confirm each commit.
+    public static final String COUNT = NAME + "_count";
+
+    static final List<Parameter> OWN =
+            List.of(
+                    Parameter.choice(NAME, "off", "on", "strict"),
+                    Parameter.of(COUNT, new Kind.Whole(1, 127, false), "1"));
 
     static SynchronousSetting of(ConfigValues values) {
         return values.choice(NAME, SynchronousSetting.class);

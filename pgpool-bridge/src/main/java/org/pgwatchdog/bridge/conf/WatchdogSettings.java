@@ -76,6 +76,11 @@ public record WatchdogSettings(
         return SynchronousSetting.of(values());
     }
 
+    /// `replication_synchronous_count`: how many standbys confirm each commit, if that many are available.
+    public int synchronousCount() {
+        return values().whole(SynchronousSetting.COUNT);
+    }
+
     /// Which peers may connect without TLS.
     public PeerTlsMode peerTls() {
         return PeerTlsMode.of(values());

@@ -153,6 +153,7 @@ class ParametersTest {
                     backend_weight0         | 0    | 0.5   | -1   | 1e9
                     peer_tls                | auto | Optional | on | 1
                     replication_synchronous | off  | Strict | 1   | quorum
+                    replication_synchronous_count | 1 | 127 | 0 | 128
                     process_management_strategy | lazy | Aggressive | hard | 1
                     watchdog_protocol       | 3    | 4     | 5    | v4
                     """)

@@ -9,8 +9,9 @@ import java.util.TreeSet;
 /// that version takes effect.
 ///
 /// The record states one fact: every acknowledged commit is on `primary` and, unless `standbys` is empty, also on at
-/// least one of `standbys`. For example, if A is the primary and the standbys are B and C, any given commit may be
-/// missing on B or on C. A failover therefore needs either A, or both B and C.
+/// least `confirmations` of `standbys`. For example, if A is the primary and either B or C confirms its commits, any
+/// given commit may be missing on B or on C. A failover therefore needs either A, or both B and C. The `bound` shows
+/// whether such a server has lost its WAL since.
 ///
 /// @param version increases with each change
 /// @param primary the backend that is the primary or is about to be promoted; negative if the record is not in use
@@ -19,13 +20,18 @@ import java.util.TreeSet;
 /// @param replaced the former primaries, as long as `primary` has not yet written the record itself
 /// @param detached the standbys that an operator has detached; any other standby is attached again when it has caught
 ///     up
+/// @param confirmations how many of `standbys` have each commit; 1 if there are none
+/// @param forked the servers that may have other WAL than the rest under the same timeline ID; see [Rollback]
 public record ClusterRecord(
         long version,
         int primary,
         long timeline,
         Set<Integer> standbys,
         Set<Integer> replaced,
-        Set<Integer> detached) {
+        Set<Integer> detached,
+        int confirmations,
+        WalBound bound,
+        Set<Integer> forked) {
     /// The record of a cluster that has never written one.
     public static final ClusterRecord NONE = new ClusterRecord(0, -1, 0, Set.of(), Set.of());
 
@@ -36,6 +42,19 @@ public record ClusterRecord(
         standbys = Collections.unmodifiableSet(new TreeSet<>(standbys));
         replaced = Collections.unmodifiableSet(new TreeSet<>(replaced));
         detached = Collections.unmodifiableSet(new TreeSet<>(detached));
+        forked = Collections.unmodifiableSet(new TreeSet<>(forked));
+        confirmations = Math.max(1, Math.min(confirmations, standbys.size()));
+    }
+
+    /// A record with only the contents of format 1.
+    public ClusterRecord(
+            long version,
+            int primary,
+            long timeline,
+            Set<Integer> standbys,
+            Set<Integer> replaced,
+            Set<Integer> detached) {
+        this(version, primary, timeline, standbys, replaced, detached, 1, WalBound.NONE, Set.of());
     }
 
     /// A record in which an operator has detached no standby.
@@ -69,13 +88,76 @@ public record ClusterRecord(
     ///
     /// For example, a record with the primary A and the standby B allows only B to confirm. If C could confirm too, or
     /// if A committed alone, B could lack an acknowledged commit. A record without standbys allows any set.
-    boolean allows(Set<Integer> confirming) {
-        return standbys.isEmpty() || (!confirming.isEmpty() && standbys.containsAll(confirming));
+    ///
+    /// @param count how many of them confirm each commit
+    boolean allows(Set<Integer> confirming, int count) {
+        return standbys.isEmpty()
+                || (!confirming.isEmpty()
+                        && standbys.containsAll(confirming)
+                        && count >= confirmations);
     }
 
     /// The next version, written on behalf of a running primary.
     public ClusterRecord writtenBy(int backend, long itsTimeline, Set<Integer> confirming) {
-        return new ClusterRecord(version + 1, backend, itsTimeline, confirming, Set.of(), detached);
+        return writtenBy(backend, itsTimeline, confirming, 1);
+    }
+
+    ClusterRecord writtenBy(int backend, long itsTimeline, Set<Integer> confirming, int count) {
+        return new ClusterRecord(
+                version + 1,
+                backend,
+                itsTimeline,
+                confirming,
+                Set.of(),
+                detached,
+                count,
+                standbys.containsAll(confirming) ? bound : bound.withoutCommon(),
+                forked);
+    }
+
+    /// The next version after an operator has accepted this running primary, with whatever commits it lacks.
+    ///
+    /// @param names the `application_name` of each backend
+    public ClusterRecord accepting(Report server, Map<Integer, String> names) {
+        return writtenBy(server.backend(), server.timeline(), Set.of())
+                .with(WalBound.NONE, forkedFrom(server.backend(), names));
+    }
+
+    /// This version with another bound and other forked servers.
+    public ClusterRecord with(WalBound otherBound, Set<Integer> otherForked) {
+        return new ClusterRecord(
+                version,
+                primary,
+                timeline,
+                standbys,
+                replaced,
+                detached,
+                confirmations,
+                otherBound,
+                otherForked);
+    }
+
+    /// The next version after the primary was found to write WAL for a second time. No standby has its new commits.
+    ClusterRecord forking(long itsTimeline) {
+        Set<Integer> more = new TreeSet<>(forked);
+        more.add(primary);
+        return writtenBy(primary, Math.max(timeline, itsTimeline), Set.of()).with(bound, more);
+    }
+
+    /// Whether an operator has yet to choose between the primary's WAL and that of the other servers.
+    boolean isPrimaryForked() {
+        return forked.contains(primary);
+    }
+
+    /// If the cluster continues from a forked server, it is the other servers that cannot follow.
+    private Set<Integer> forkedFrom(int backend, Map<Integer, String> names) {
+        return forked.contains(backend) ? SynchronousStandbys.candidates(backend, names) : forked;
+    }
+
+    /// The highest timeline that a server other than this one may have used, according to the record. Each successor
+    /// that was lost before it could write the record may have begun one.
+    public long highestTimelineBesides(int backend) {
+        return timeline + Math.max(0, replaced.size() - (backend == primary ? 1 : 0));
     }
 
     /// Returns the next version, which must be stored before this standby is promoted.
@@ -89,14 +171,14 @@ public record ClusterRecord(
     public ClusterRecord promoting(Report successor, Map<Integer, String> names) {
         int backend = successor.backend();
         Set<Integer> others = SynchronousStandbys.candidates(backend, names);
-        Set<Integer> confirming =
-                SynchronousStandbys.of(successor.server().synchronousNames()).backends(names);
+        SynchronousStandbys setting = SynchronousStandbys.of(successor.server().synchronousNames());
+        Set<Integer> confirming = setting.backends(names);
         boolean commitsWillWait =
                 !confirming.isEmpty()
                         && others.containsAll(confirming)
                         && !successor.has(Details.Flag.CHECKPOINTER_BUSY);
         // A primary that has committed alone is still the only server with those commits.
-        boolean othersHaveAll = backend != primary || !standbys.isEmpty();
+        boolean othersHaveAll = (backend != primary || !standbys.isEmpty()) && forked.isEmpty();
         Set<Integer> former = new TreeSet<>(replaced);
         former.add(primary);
         former.remove(backend);
@@ -106,7 +188,13 @@ public record ClusterRecord(
                 Math.max(timeline, successor.timeline()),
                 commitsWillWait && othersHaveAll ? others : Set.of(),
                 former,
-                detached);
+                detached,
+                Math.min(confirmations, setting.count()),
+                // Only a forced promotion chooses a successor that has not reached the bound.
+                bound.isReachedBy(successor) && !forked.contains(backend)
+                        ? bound.withoutCommon()
+                        : WalBound.NONE,
+                forkedFrom(backend, names));
     }
 
     /// Returns the version that records whether an operator has detached this standby. The result is this version if
@@ -115,7 +203,16 @@ public record ClusterRecord(
         Set<Integer> next = new TreeSet<>(detached);
         boolean changed = byOperator ? next.add(backend) : next.remove(backend);
         return changed && isInUse()
-                ? new ClusterRecord(version + 1, primary, timeline, standbys, replaced, next)
+                ? new ClusterRecord(
+                        version + 1,
+                        primary,
+                        timeline,
+                        standbys,
+                        replaced,
+                        next,
+                        confirmations,
+                        bound,
+                        forked)
                 : this;
     }
 

@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
@@ -65,10 +66,13 @@ record DataLoss(
     /// the loss of C, if C was promoted by hand and never wrote the record. Nor does it cover A if A ran with
     /// `synchronous_commit = local`.
     boolean isRecorded() {
+        return recordNamesLostPrimary() && !sourceOfSettings().has(Flag.COMMITS_LOCALLY);
+    }
+
+    private boolean recordNamesLostPrimary() {
         int lost = wish.lost();
         return record.isInUse()
-                && (lost < 0 || lost == record.primary() || record.replaced().contains(lost))
-                && !sourceOfSettings().has(Flag.COMMITS_LOCALLY);
+                && (lost < 0 || lost == record.primary() || record.replaced().contains(lost));
     }
 
     private Report sourceOfSettings() {
@@ -87,26 +91,49 @@ record DataLoss(
     /// respond, the last commit may be only on A and C, so promoting B could lose it. If both B and C can be compared,
     /// the more advanced of the two has every acknowledged commit.
     Optional<String> missingCommit() {
-        return missingByRecord().or(() -> isRecorded() ? Optional.empty() : missingBySettings());
+        return missingByRecord()
+                .or(this::missingByBound)
+                .or(() -> recordNamesLostPrimary() ? Optional.empty() : missingBySettings());
     }
 
     private Optional<String> missingByRecord() {
-        if (!record.isInUse()
-                || standbys.stream().anyMatch(one -> one.backend() == record.primary())) {
+        Optional<Report> primary =
+                standbys.stream().filter(one -> one.backend() == record.primary()).findFirst();
+        if (!record.isInUse() || primary.filter(record.bound()::isReachedBy).isPresent()) {
             return Optional.empty();
         }
         if (record.standbys().isEmpty()) {
             return Optional.of(
                     "backend "
                             + record.primary()
-                            + " has no synchronous standby, so a committed transaction may exist only on that server");
+                            + (primary.isPresent()
+                                    ? " had no synchronous standby, and was set back to an earlier state"
+                                    : " has no synchronous standby, so a committed transaction may exist only on that server"));
         }
-        return record.standbys().stream()
-                .filter(id -> !compared.contains(id))
-                .findFirst()
-                .map(id ->
+        List<Integer> missing =
+                record.standbys().stream().filter(id -> !compared.contains(id)).toList();
+        return missing.size() < record.confirmations()
+                ? Optional.empty()
+                : Optional.of(
                         "a committed transaction may exist only on the synchronous standby "
-                                + describe(id));
+                                + missing.stream()
+                                        .limit(record.confirmations())
+                                        .map(this::describe)
+                                        .collect(Collectors.joining(", and on ")));
+    }
+
+    /// The servers' numbers can be misleading. For example, a copy of B has confirmed commits under the name of B.
+    private Optional<String> missingByBound() {
+        return record.bound().isReachedBy(furthest)
+                ? Optional.empty()
+                : Optional.of(
+                        "commits were acknowledged up to "
+                                + record.bound().confirmed()
+                                + ", but the most advanced standby, backend "
+                                + furthest.backend()
+                                + ", lacks some of that WAL; it may exist only on backend "
+                                + record.primary()
+                                + " or on a former primary");
     }
 
     private Optional<String> missingBySettings() {
@@ -138,6 +165,12 @@ record DataLoss(
     }
 
     private String describe(int backend) {
+        if (standbys.stream().anyMatch(one -> one.backend() == backend)) {
+            return "backend "
+                    + backend
+                    + ", which was set back to an earlier state, and on backend "
+                    + record.primary();
+        }
         return unknown.stream()
                 .filter(one -> one.backend() == backend && one.answers())
                 .findFirst()

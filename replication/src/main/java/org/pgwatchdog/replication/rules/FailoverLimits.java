@@ -10,16 +10,27 @@ import java.util.Map;
 ///     zero to report this only
 /// @param synchronous `replication_synchronous`
 /// @param ranks by backend: a higher rank is preferred as the next primary, and zero is never chosen
+/// @param confirmations `replication_synchronous_count`: how many standbys should confirm each commit
 public record FailoverLimits(
         long maxLossBytes,
         Duration stallTimeout,
         SynchronousMode synchronous,
-        Map<Integer, Integer> ranks) {
+        Map<Integer, Integer> ranks,
+        int confirmations) {
     /// No limits, as in a configuration that has none of these parameters.
     public static final FailoverLimits NONE = new FailoverLimits(-1, Duration.ZERO);
 
     public FailoverLimits {
         ranks = Map.copyOf(ranks);
+    }
+
+    /// Limits for a cluster in which one standby confirms each commit.
+    public FailoverLimits(
+            long maxLossBytes,
+            Duration stallTimeout,
+            SynchronousMode synchronous,
+            Map<Integer, Integer> ranks) {
+        this(maxLossBytes, stallTimeout, synchronous, ranks, 1);
     }
 
     /// Limits for a cluster in which all backends are equally preferred.

@@ -8,6 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pgwatchdog.database.WalPosition;
 
 /// One member's copy of the [ClusterRecord], with the rules of an acceptor in single-value Paxos.
 ///
@@ -29,7 +30,8 @@ public record RecordCopy(Ballot promised, Ballot accepted, ClusterRecord record)
     private static final String BACKENDS = "((?:\\d{1,3},){0,127}\\d{1,3}|)";
     private static final Pattern FORM =
             Pattern.compile(
-                    "p=%1$s\\.a=%1$s\\.v=(\\d{1,18})\\.primary=(-1|\\d{1,3})\\.tli=(\\d{1,10})\\.standbys=%2$s\\.replaced=%2$s\\.detached=%2$s"
+                    ("p=%1$s\\.a=%1$s\\.v=(\\d{1,18})\\.primary=(-1|\\d{1,3})\\.tli=(\\d{1,10})\\.standbys=%2$s\\.replaced=%2$s\\.detached=%2$s"
+                                    + "(?:\\.count=(\\d{1,3})\\.forked=%2$s\\.wal=(-?\\d{0,20}),(\\d{1,10}),(\\d{1,18}),(\\d{1,18}))?")
                             .formatted(BALLOT, BACKENDS));
 
     /// Identifies one attempt to write the record.
@@ -62,7 +64,10 @@ public record RecordCopy(Ballot promised, Ballot accepted, ClusterRecord record)
         if (request.promised.compareTo(promised) < 0) {
             return this;
         }
-        return request.isBlank() ? new RecordCopy(request.promised, accepted, record) : request;
+        // A node that knows only format 1 repeats an accepted proposal without the other contents.
+        boolean keeps =
+                request.isBlank() || (request.accepted.equals(accepted) && request.isFormat1());
+        return keeps ? new RecordCopy(request.promised, accepted, record) : request;
     }
 
     /// Whether this answer shows that the member has granted that request.
@@ -87,7 +92,11 @@ public record RecordCopy(Ballot promised, Ballot accepted, ClusterRecord record)
                 answers.size() == members
                         || isMajority(
                                 answers.stream().filter(one -> !one.isBlank()).count(), members);
-        return answers.stream().max(Comparator.comparing(RecordCopy::accepted)).filter(_ -> enough);
+        return answers.stream()
+                .max(
+                        Comparator.comparing(RecordCopy::accepted)
+                                .thenComparing(one -> !one.isFormat1()))
+                .filter(_ -> enough);
     }
 
     /// The record that a reader may assume after it has waited for all members. The first record is written only while all
@@ -105,8 +114,43 @@ public record RecordCopy(Ballot promised, Ballot accepted, ClusterRecord record)
         return count * 2 > members;
     }
 
-    /// The form in files, in the witness store and between nodes. It can be part of a file name.
+    /// This copy as a node that knows only format 1 stores it. The record then claims less, and is still true.
+    public RecordCopy inFormat1() {
+        return new RecordCopy(
+                promised,
+                accepted,
+                new ClusterRecord(
+                        record.version(),
+                        record.primary(),
+                        record.timeline(),
+                        record.standbys(),
+                        record.replaced(),
+                        record.detached()));
+    }
+
+    /// Whether format 1 can express all of this copy.
+    public boolean isFormat1() {
+        return equals(inFormat1());
+    }
+
+    /// The form in files, in the witness store and between nodes. It can be part of a file name. Format 2 appends further
+    /// fields, of which `primary-fence.sh` reads `wal`.
     public String format() {
+        WalBound bound = record.bound();
+        return isFormat1()
+                ? format1()
+                : format1()
+                        + ".count=%s.forked=%s.wal=%s,%s,%s,%s"
+                                .formatted(
+                                        record.confirmations(),
+                                        list(record.forked()),
+                                        bound.systemId(),
+                                        bound.confirmed().timeline(),
+                                        bound.confirmed().offset(),
+                                        bound.common());
+    }
+
+    private String format1() {
         return "p=%s-%s.a=%s-%s.v=%s.primary=%s.tli=%s.standbys=%s.replaced=%s.detached=%s"
                 .formatted(
                         promised.round,
@@ -127,6 +171,7 @@ public record RecordCopy(Ballot promised, Ballot accepted, ClusterRecord record)
         if (!form.matches()) {
             return Optional.empty();
         }
+        boolean format1 = form.group(11) == null;
         return Optional.of(
                 new RecordCopy(
                         new Ballot(number(form, 1), number(form, 2)),
@@ -137,7 +182,17 @@ public record RecordCopy(Ballot promised, Ballot accepted, ClusterRecord record)
                                 number(form, 7),
                                 backends(form.group(8)),
                                 backends(form.group(9)),
-                                backends(form.group(10)))));
+                                backends(form.group(10)),
+                                format1 ? 1 : (int) number(form, 11),
+                                format1 ? WalBound.NONE : bound(form),
+                                format1 ? Set.of() : backends(form.group(12)))));
+    }
+
+    private static WalBound bound(Matcher form) {
+        return new WalBound(
+                form.group(13),
+                new WalPosition(number(form, 14), number(form, 15)),
+                number(form, 16));
     }
 
     private static long number(Matcher form, int group) {

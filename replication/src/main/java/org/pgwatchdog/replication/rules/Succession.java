@@ -196,11 +196,7 @@ public final class Succession {
         timelines.note(copies);
         List<Report> strays =
                 copies.stream()
-                        .filter(one ->
-                                one.backend() != promoted
-                                        && !isForced(one)
-                                        && !isRecordedSuccessor(one))
-                        .filter(one -> timelines.isStray(one, copies, view, wish))
+                        .filter(one -> isOnOtherFork(one) || isStray(one, copies, view))
                         .toList();
         List<Report> all = copies.stream().filter(one -> !strays.contains(one)).toList();
         for (Report one : all) {
@@ -210,6 +206,21 @@ public final class Succession {
         }
         return amongPrimaries(elapsed, view, all, strays)
                 .orElseGet(() -> amongStandbys(elapsed, view, all, strays));
+    }
+
+    private boolean isStray(Report one, List<Report> copies, ClusterView view) {
+        return one.backend() != promoted
+                && !isForced(one)
+                && !isRecordedSuccessor(one)
+                && timelines.isStray(one, copies, view, wish);
+    }
+
+    /// Whether this server has the version of a forked timeline from which the cluster does not continue ([Rollback]).
+    /// A forked server that the operator chooses must first restart as a standby, so that it gets a new timeline.
+    private boolean isOnOtherFork(Report one) {
+        return (wish.forced() && record.forked().contains(wish.preferred()))
+                ? (!isForced(one) || one.is(State.PRIMARY))
+                : record.forked().contains(one.backend());
     }
 
     /// Whether an earlier attempt to replace the same primary has chosen this server.
@@ -254,7 +265,8 @@ public final class Succession {
                         all.stream()
                                 .filter(one ->
                                         one.backend() == wish.lost() || !latest.contains(one)),
-                        strays.stream().filter(one -> view.isAttached(one.backend())));
+                        strays.stream()
+                                .filter(one -> view.isAttached(one.backend()) || isForced(one)));
         for (Report one : unwanted.filter(it -> it.is(State.PRIMARY)).toList()) {
             Duration last = demoted.get(one.backend());
             if (last == null || elapsed.minus(last).compareTo(PATIENCE) >= 0) {
@@ -310,8 +322,10 @@ public final class Succession {
             return new Step.Wait(mayBePrimary(silent.get()));
         }
         List<Report> standbys = all.stream().filter(one -> one.is(State.STANDBY)).toList();
+        Stream<Report> forked =
+                strays.stream().filter(one -> one.is(State.STANDBY) && isOnOtherFork(one));
         List<Integer> receiving =
-                standbys.stream()
+                Stream.concat(standbys.stream(), forked)
                         .filter(one -> !one.receiver().isCutOff())
                         .map(Report::backend)
                         .toList();
@@ -321,6 +335,28 @@ public final class Succession {
         }
         asked.clear();
         List<Report> settled = standbys.stream().filter(one -> hasFinalPosition(one, all)).toList();
+        return Rollback.openChoice(record)
+                .filter(_ -> !wish.forced() || wish.preferred() < 0)
+                .<Step>map(Step.Wait::new)
+                .orElseGet(() -> amongSettled(elapsed, view, all, strays, settled));
+    }
+
+    /// @param settled the standbys whose positions are final
+    private Step amongSettled(
+            Duration elapsed,
+            ClusterView view,
+            List<Report> all,
+            List<Report> strays,
+            List<Report> settled) {
+        if (catchUpFailed && record.isInUse() && !wish.forced()) {
+            // The lost primary may be unreachable for the other hosts. If the record shows that its
+            // additional WAL has no acknowledged commit, a standby is the better primary.
+            List<Report> others =
+                    settled.stream().filter(one -> one.backend() != wish.lost()).toList();
+            if (choose(elapsed, view, all, strays, others) instanceof Step.Promote promote) {
+                return promote;
+            }
+        }
         Step step = choose(elapsed, view, all, strays, settled);
         if (step.equals(new Step.Attach(wish.lost())) && elapsed.compareTo(PATIENCE) < 0) {
             return unreadyStandby(view, all, settled).orElse(step);
@@ -409,6 +445,14 @@ public final class Succession {
     /// For example, A runs as a primary but is detached, and B does not respond. B may have been promoted and may have
     /// accepted writes since. Attaching A would lose those writes, so it requires `--force`.
     private Step attach(Report primary, List<Report> all) {
+        if (!wish.forced() && !record.bound().isReachedBy(primary)) {
+            return new Step.Wait(
+                    "backend "
+                            + primary.backend()
+                            + " is a primary, but lacks commits that were acknowledged up to "
+                            + record.bound().confirmed()
+                            + FORCE);
+        }
         Optional<Report> unknown = silentCandidates(all).findFirst();
         return unknown.isPresent() && !wish.forced()
                 ? new Step.Wait(
@@ -428,9 +472,15 @@ public final class Succession {
                 .filter(one -> !record.isInUse() || one.backend() == record.primary());
     }
 
-    /// Returns the system identifier of the last primary or, if that is unknown, the identifier that the responding
-    /// servers share. The result is empty if their identifiers differ.
+    /// Returns the system identifier in the record or of the last primary or, if both are unknown, the identifier that the
+    /// responding servers share. The result is empty if their identifiers differ.
     private Optional<String> systemId(Collection<Report> reports) {
+        String recorded = record.bound().systemId();
+        if (!wish.forced()
+                && reports.stream()
+                        .anyMatch(one -> one.answers() && one.systemId().equals(recorded))) {
+            return Optional.of(recorded);
+        }
         if (!wish.lastPrimary().systemId().isEmpty()) {
             return Optional.of(wish.lastPrimary().systemId());
         }
@@ -467,6 +517,7 @@ public final class Succession {
         Set<Integer> compared =
                 Stream.concat(all.stream(), strays.stream())
                         .filter(one -> one.timeline() > 0 && !unknown.contains(one))
+                        .filter(one -> !record.bound().showsLossOn(one))
                         .map(Report::backend)
                         .collect(Collectors.toSet());
         DataLoss loss = new DataLoss(names, wish, standbys, unknown, furthest, record, compared);

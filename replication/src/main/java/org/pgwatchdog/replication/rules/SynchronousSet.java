@@ -2,6 +2,7 @@ package org.pgwatchdog.replication.rules;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -17,7 +18,8 @@ import java.util.TreeSet;
 /// commits of A, and C fails. The last commits may be only on A and C. C is therefore removed from the setting first.
 /// It is removed from the record only when B has flushed all WAL that was written before the new setting took effect.
 ///
-/// For the same reason, the record states that A commits alone before the setting is cleared.
+/// For the same reason, the record states that A commits alone before the setting is cleared. Likewise, the number
+/// of confirming standbys is lowered in the record first, and raised in the setting first.
 public final class SynchronousSet {
     /// The pause before a setting that has not taken effect is written again.
     private static final Duration REWRITE = Duration.ofSeconds(5);
@@ -34,6 +36,9 @@ public final class SynchronousSet {
     private final Set<Integer> others;
     private final long timeline;
     private final StandbySelection selection;
+    private final int confirmations;
+    private final BoundAdvance bound;
+    private final SenderCheck senders = new SenderCheck();
 
     /// The version of the record that a majority has confirmed to this primary.
     private ClusterRecord record = ClusterRecord.UNKNOWN;
@@ -87,6 +92,8 @@ public final class SynchronousSet {
         this.names = new TreeMap<>(names);
         this.others = eligible(backend, limits, names);
         this.timeline = first.timeline();
+        this.confirmations = limits.confirmations();
+        this.bound = new BoundAdvance(names.size(), first);
         SynchronousStandbys found = SynchronousStandbys.of(first.setting());
         this.listed = new TreeSet<>(others);
         listed.removeIf(id -> !found.includes(this.names.getOrDefault(id, "")));
@@ -100,7 +107,8 @@ public final class SynchronousSet {
     /// empty setting, the first commits would be only on B.
     public static String standbySetting(
             int backend, FailoverLimits limits, Map<Integer, String> names) {
-        return SynchronousStandbys.anyOf(eligible(backend, limits, names), names);
+        return SynchronousStandbys.anyOf(
+                limits.confirmations(), eligible(backend, limits, names), names);
     }
 
     private static Set<Integer> eligible(
@@ -112,6 +120,11 @@ public final class SynchronousSet {
 
     public long timeline() {
         return timeline;
+    }
+
+    /// The check of this primary's WAL senders, for which the caller must fetch reports.
+    public SenderCheck senders() {
+        return senders;
     }
 
     /// Records the outcome of [Step.Store].
@@ -139,8 +152,9 @@ public final class SynchronousSet {
 
     /// Returns the next step.
     ///
-    /// @param own the state of the primary, observed after the previous step had finished
-    public Step next(Duration now, ClusterView view, Confirmations own) {
+    /// @param observed the state of the primary, observed after the previous step had finished
+    public Step next(Duration now, ClusterView view, Confirmations observed) {
+        Confirmations own = senders.correct(observed);
         selection.note(now, view, own);
         if (!view.inTouch() || view.primary() != backend) {
             record = ClusterRecord.UNKNOWN;
@@ -157,12 +171,22 @@ public final class SynchronousSet {
         if (mode == SynchronousMode.OFF) {
             return record.isInUse() ? new Step.Store(record, record.retired()) : new Step.Release();
         }
-        if (record.primary() != backend
-                || record.timeline() > timeline
-                || !record.allows(SynchronousStandbys.of(own.setting()).backends(names))) {
-            return store(Set.of());
+        if (record.forked().contains(backend)) {
+            return new Step.Rest(false);
         }
-        return follow(now, own, wanted());
+        if (record.primary() != backend || record.timeline() > timeline || !isRecordTrue(own)) {
+            return store(Set.of(), 1);
+        }
+        return senders.isAnyAheadOf(own)
+                ? new Step.Store(record, record.forking(timeline))
+                : follow(now, own, wanted());
+    }
+
+    private boolean isRecordTrue(Confirmations own) {
+        SynchronousStandbys running = SynchronousStandbys.of(own.setting());
+        return record.allows(
+                senders.isForeignConfirming() ? Set.of() : running.backends(names),
+                running.count());
     }
 
     /// Whether this primary may overwrite a record that names another backend as the primary. The two can differ, for
@@ -187,15 +211,16 @@ public final class SynchronousSet {
     }
 
     private Step follow(Duration now, Confirmations own, Set<Integer> wanted) {
-        if (!record.allows(wanted)) {
+        int count = countAmong(wanted);
+        if (!record.allows(wanted, count)) {
             Set<Integer> both = new TreeSet<>(record.standbys());
             both.addAll(wanted);
-            return store(wanted.isEmpty() ? wanted : both);
+            return store(wanted.isEmpty() ? wanted : both, Math.min(count, record.confirmations()));
         }
         if (record.timeline() != timeline || !record.replaced().isEmpty()) {
-            return store(record.standbys());
+            return store(record.standbys(), record.confirmations());
         }
-        String setting = SynchronousStandbys.anyOf(wanted, names);
+        String setting = SynchronousStandbys.anyOf(count, wanted, names);
         boolean running = own.setting().equals(setting);
         if (!written || !listed.equals(wanted) || (!running && hasPassed(now, REWRITE))) {
             written = true;
@@ -204,14 +229,22 @@ public final class SynchronousSet {
             phase = Phase.WRITTEN;
             return new Step.Configure(setting);
         }
-        if (!running || wanted.equals(record.standbys())) {
-            phase = Phase.WRITTEN;
-            return new Step.Rest(!running || selection.isInDoubt());
+        if (running && !(wanted.equals(record.standbys()) && count == record.confirmations())) {
+            return narrow(now, own);
         }
-        return narrow(now, own);
+        phase = Phase.WRITTEN;
+        Optional<ClusterRecord> advanced =
+                running ? bound.next(now, record, own) : Optional.empty();
+        return advanced.isPresent()
+                ? new Step.Store(record, advanced.get())
+                : new Step.Rest(!running || selection.isInDoubt());
     }
 
-    /// Narrows the record to the listed standbys, as soon as one of them has every commit that was acknowledged under
+    private int countAmong(Set<Integer> standbys) {
+        return Math.clamp(standbys.size(), 1, confirmations);
+    }
+
+    /// Narrows the record to the listed standbys, as soon as enough of them have every commit that was acknowledged under
     /// an earlier setting.
     ///
     /// For example, C was removed from the setting of A, and A had flushed WAL up to LSN 100 when the change took
@@ -235,17 +268,22 @@ public final class SynchronousSet {
             }
             case IN_EFFECT -> {
                 goal = goal == NO_GOAL ? own.flushed() : goal;
-                if (listed.stream().anyMatch(id -> own.flushedBy(id) >= goal)) {
-                    return store(listed);
+                int count = countAmong(listed);
+                // A WAL sender does not show its count, but processes a reload before it sends more
+                // WAL.
+                int needed = count > record.confirmations() ? listed.size() : count;
+                if (listed.stream().filter(id -> own.flushedBy(id) >= goal).count() >= needed
+                        && !senders.isForeignConfirming()) {
+                    return store(listed, count);
                 }
             }
         }
         return new Step.Rest(!selection.selected().isEmpty());
     }
 
-    private Step store(Set<Integer> standbys) {
+    private Step store(Set<Integer> standbys, int count) {
         phase = Phase.WRITTEN;
-        return new Step.Store(record, record.writtenBy(backend, timeline, standbys));
+        return new Step.Store(record, record.writtenBy(backend, timeline, standbys, count));
     }
 
     private boolean hasPassed(Duration now, Duration length) {

@@ -52,16 +52,20 @@ public record SynchronousStandbys(int count, Set<String> names) {
         return others;
     }
 
-    /// The setting with which any one of these backends confirms a commit; empty if there are none.
+    /// The setting with which `count` of these backends confirm a commit, or all if they are fewer; empty if there are none.
     ///
     /// @param names the `application_name` of each backend
-    static String anyOf(Set<Integer> backends, Map<Integer, String> names) {
+    static String anyOf(int count, Set<Integer> backends, Map<Integer, String> names) {
         return backends.isEmpty()
                 ? ""
                 : backends.stream()
                         .sorted()
                         .map(id -> '"' + names.getOrDefault(id, "").replace("\"", "\"\"") + '"')
-                        .collect(Collectors.joining(", ", "ANY 1 (", ")"));
+                        .collect(
+                                Collectors.joining(
+                                        ", ",
+                                        "ANY " + Math.min(count, backends.size()) + " (",
+                                        ")"));
     }
 
     /// The backends of which at least one confirms each commit; empty if a commit needs none of them.

@@ -40,7 +40,10 @@ public record Trouble(Code code, String cause, String remedy) {
         ARCHIVER_FAILING,
         UNARCHIVED_WAL,
         LOGICAL_SLOT_AT_RISK,
-        LOGICAL_SLOT_LEFT
+        LOGICAL_SLOT_LEFT,
+        SET_BACK,
+        HAS_LOST_COMMITS,
+        FOREIGN_STANDBY
     }
 
     /// A trouble that only a new copy of the primary ends.

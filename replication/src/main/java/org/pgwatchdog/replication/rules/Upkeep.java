@@ -81,6 +81,7 @@ public final class Upkeep {
     private Duration movedAt = Duration.ZERO;
     private boolean streamed;
     private boolean maintenance;
+    private ClusterRecord record = ClusterRecord.NONE;
     private int primary = -1;
     private Report last;
 
@@ -176,6 +177,12 @@ public final class Upkeep {
         attachment.recordIs(current);
     }
 
+    /// Sets the record with whose [WalBound] the servers are compared. It must be older than the reports that are passed
+    /// to [#next].
+    public void compareWith(ClusterRecord earlier) {
+        record = earlier;
+    }
+
     /// Sets whether the node is in maintenance mode.
     public void maintenanceIs(boolean on) {
         maintenance = on;
@@ -208,7 +215,8 @@ public final class Upkeep {
                         own.trouble(),
                         rival ? secondPrimary() : stray,
                         failure,
-                        progress.trouble());
+                        progress.trouble(),
+                        Rollback.ofPrimary(record, own, maintenance));
         if (!view.inTouch()
                 || (view.paused() && order == Order.NONE)
                 || own.trouble().code() == Code.DISK_BROKEN) {
@@ -327,10 +335,15 @@ public final class Upkeep {
                             "its system identifier differs from the primary's, so it is not a replica of the primary");
             return detachOr(view, Step.REST);
         }
+        Trouble kept = source.map(it -> Rollback.ofStandby(record, own, it)).orElse(Trouble.NONE);
+        if (!kept.isNone() && (own.is(State.STANDBY) || own.is(State.STARTING))) {
+            trouble = kept;
+            return detachOr(view, Step.REST);
+        }
         if (rival && (own.answers() || own.is(State.STARTING))) {
             return detachOr(view, Step.REST);
         }
-        if (source.isPresent() && needsOfflineComparison(own, source.get())) {
+        if (kept.isNone() && source.isPresent() && needsOfflineComparison(own, source.get())) {
             Optional<Step> repair = compare(view, own, source.get(), history);
             if (repair.isPresent()) {
                 return repair.get();
@@ -339,6 +352,11 @@ public final class Upkeep {
         if (own.has(Flag.RESTORE_HANGS) && source.filter(_ -> history.isGoneFor(own)).isEmpty()) {
             return restart(own);
         }
+        return byState(view, own, source, history);
+    }
+
+    private Step byState(
+            ClusterView view, Report own, Optional<Report> source, WalHistory history) {
         return switch (own.state()) {
             case PRIMARY -> asPrimary(view, own, source, history);
             case STANDBY ->
@@ -487,7 +505,9 @@ public final class Upkeep {
             ClusterView view, Report own, Optional<Report> source, WalHistory history) {
         if (primary == backend) {
             order = Order.NONE;
-            return asClusterPrimary(own);
+            return means.local() && Rollback.mustStop(record, own)
+                    ? Step.DEMOTE
+                    : asClusterPrimary(own);
         }
         if (source.isEmpty()) {
             return Step.REST;
@@ -517,7 +537,12 @@ public final class Upkeep {
             forgetFailure();
         }
         Trouble refusal = failure.code() == Code.WAL_STALLED ? failure : Trouble.NONE;
-        trouble = firstOf(refusal, progress.trouble(), Slots.unused(own));
+        trouble =
+                firstOf(
+                        refusal,
+                        progress.trouble(),
+                        Rollback.ofPrimary(record, own, maintenance),
+                        Slots.unused(own));
         return step;
     }
 

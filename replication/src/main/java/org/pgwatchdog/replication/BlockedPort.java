@@ -1,0 +1,90 @@
+package org.pgwatchdog.replication;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.replication.rules.ClusterView;
+
+/// Keeps a primary from committing alone while the other hosts cannot reach its port. Their health checks are about to
+/// start a failover, and a single commit without a standby would make that failover impossible. One thread.
+final class BlockedPort {
+    private static final int CONNECT_MILLIS = 500;
+
+    /// How long commits wait for the answers of the other nodes.
+    private static final int ANSWER_MILLIS = 1200;
+
+    /// How long commits wait for the failover. With the settings of `setup`, a health check fails within 16 s.
+    private static final Duration PATIENCE = Duration.ofSeconds(40);
+
+    private final Databases databases;
+    private final int primary;
+    private final List<Integer> others;
+
+    /// The latest answer of each node in this incident. On a busy host a single answer can be late.
+    private final Map<Integer, Reply> answers = new TreeMap<>();
+
+    private TimeLimit patience = new TimeLimit(PATIENCE);
+
+    /// When this has expired, the next loss of the standbys is a new incident.
+    private TimeLimit incident = new TimeLimit(Duration.ZERO);
+
+    BlockedPort(Databases databases, int primary, Set<Integer> backends) {
+        this.databases = databases;
+        this.primary = primary;
+        this.others = backends.stream().filter(id -> id != primary).toList();
+    }
+
+    /// Answers [Order.Kind#TRY_PORT]. PostgreSQL does not log a connection on which nothing is sent.
+    ///
+    /// @return the reason for the failure; empty after a success, and if the name does not resolve, which causes no failover
+    static String tryToConnect(ReplicationPlan.Member server) {
+        if (server.host().startsWith("/")) {
+            return "";
+        }
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(server.host(), server.port()), CONNECT_MILLIS);
+            return "";
+        } catch (UnknownHostException _) {
+            return "";
+        } catch (IOException e) {
+            return e.toString();
+        }
+    }
+
+    /// Whether a failover is to be expected, for which the primary should keep its synchronous standbys. Blocks.
+    boolean expectsFailover(ClusterView view) {
+        if (incident.spent()) {
+            answers.clear();
+            patience = new TimeLimit(PATIENCE);
+        }
+        incident = new TimeLimit(PATIENCE.dividedBy(4));
+        if (patience.spent()
+                || (answers.isEmpty() && others.stream().noneMatch(view::isAttached))) {
+            return false;
+        }
+        for (CompletableFuture<Reply> coming : others.stream().map(this::ask).toList()) {
+            Reply reply = coming.join();
+            if (reply.succeeded()) {
+                answers.put(reply.report().backend(), reply);
+            }
+        }
+        return answers.values().stream().filter(reply -> !reply.text().isEmpty()).count() * 2
+                > others.size();
+    }
+
+    private CompletableFuture<Reply> ask(int backend) {
+        return databases
+                .post(Order.of(Order.Kind.TRY_PORT, backend, primary))
+                .completeOnTimeout(
+                        Reply.failed(backend, "no answer"), ANSWER_MILLIS, TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,118 @@
+package org.pgwatchdog.replication.rules;
+
+import java.util.Map;
+import java.util.Optional;
+import org.pgwatchdog.replication.rules.Report.State;
+import org.pgwatchdog.replication.rules.Trouble.Code;
+
+/// The rules for a primary that has gone back in time, for example because an older copy of its data directory was restored.
+///
+/// If the server starts as a standby, as `primary-fence.sh` arranges, no harm is done: a failover brings it up to date.
+/// If it runs as a primary, it writes the same LSNs of the same timeline for a second time. The timeline is then *forked*.
+/// Both versions may contain acknowledged commits, and neither PostgreSQL nor `pg_rewind` can tell them apart. The
+/// server is therefore stopped, an operator chooses a version, and the servers with the other one need a base backup.
+public final class Rollback {
+    private Rollback() {}
+
+    /// Returns the version of the record that takes account of this server; the same version if nothing has to change.
+    ///
+    /// In maintenance mode, a new timeline is a point-in-time recovery and a new system identifier is a major upgrade.
+    /// Both reset the bound. At other times they need `--force`.
+    ///
+    /// @param server a report that is newer than the record's bound
+    /// @param names the `application_name` of each backend
+    public static ClusterRecord review(
+            ClusterRecord record, Report server, boolean maintenance, Map<Integer, String> names) {
+        WalBound bound = record.bound();
+        if (!server.is(State.PRIMARY)
+                || server.backend() != record.primary()
+                || bound.isReachedBy(server)) {
+            return record;
+        }
+        if (!server.systemId().equals(bound.systemId())
+                || server.timeline() > bound.confirmed().timeline()) {
+            return maintenance ? record.accepting(server, names) : record;
+        }
+        return record.isPrimaryForked() ? record : record.forking(server.timeline());
+    }
+
+    /// Whether this is the recorded primary, and it has started as a standby with less WAL than it once had.
+    public static boolean isHeldBack(ClusterRecord record, Report server) {
+        return server.backend() == record.primary()
+                && server.is(State.STANDBY)
+                && server.receiver().isCutOff()
+                && !record.isPrimaryForked()
+                && !record.bound().isReachedBy(server);
+    }
+
+    /// The choice that an operator has to make before the cluster can have a primary again; empty if there is none.
+    public static Optional<String> openChoice(ClusterRecord record) {
+        int primary = record.primary();
+        return record.isPrimaryForked()
+                ? Optional.of(
+                        "backend "
+                                + primary
+                                + " was set back to an earlier state and has run as the primary since, so it and the standbys"
+                                + " may each have commits that the other lacks; to choose the server whose data is kept, run: pgwatchdog database promote --force --to BACKEND")
+                : Optional.empty();
+    }
+
+    /// What an operator should know about the recorded primary; [Trouble#NONE] for any other server.
+    static Trouble ofPrimary(ClusterRecord record, Report server, boolean maintenance) {
+        String cause =
+                "it lacks acknowledged commits: its WAL does not include "
+                        + record.bound().confirmed();
+        if (isHeldBack(record, server)) {
+            return new Trouble(
+                    Code.SET_BACK,
+                    cause + ", so it is read-only",
+                    maintenance
+                            ? "to keep this state, stop the standbys and run SELECT pg_promote() on this server; otherwise, pgwatchdog maintenance off restores the later commits from the standbys"
+                            : "it receives them from a server that has them");
+        }
+        boolean lacks =
+                server.backend() == record.primary()
+                        && server.is(State.PRIMARY)
+                        && !record.isPrimaryForked()
+                        && !record.bound().isReachedBy(server);
+        return lacks && !maintenance
+                ? new Trouble(
+                        Code.SET_BACK,
+                        cause,
+                        "to accept the loss, run: pgwatchdog database promote --force")
+                : Trouble.NONE;
+    }
+
+    /// Whether this server still runs as the primary on a forked timeline.
+    static boolean mustStop(ClusterRecord record, Report server) {
+        return server.backend() == record.primary()
+                && record.isPrimaryForked()
+                && server.timeline() <= record.timeline();
+    }
+
+    /// Why this server must not follow that primary, be rewound or be replaced automatically; [Trouble#NONE] if it may.
+    public static Trouble ofStandby(ClusterRecord record, Report server, Report primary) {
+        if (server.timeline() == 0) {
+            return Trouble.NONE;
+        }
+        String cause =
+                "it may have acknowledged commits that the primary lacks, and is left as it is";
+        if (record.forked().contains(server.backend())
+                && Timelines.relation(server, primary) != Lineage.Relation.SAME_TIMELINE) {
+            return new Trouble(
+                    Code.HAS_LOST_COMMITS,
+                    cause,
+                    "save the data that you need, then run: pgwatchdog database copy "
+                            + server.backend());
+        }
+        boolean primaryLacks =
+                record.forked().contains(primary.backend()) || !record.bound().isReachedBy(primary);
+        return primaryLacks && !primary.hasAllOf(server)
+                ? new Trouble(
+                        Code.HAS_LOST_COMMITS,
+                        cause,
+                        "save the data that you need; to accept the loss, run: pgwatchdog database promote --force --to "
+                                + primary.backend())
+                : Trouble.NONE;
+    }
+}
