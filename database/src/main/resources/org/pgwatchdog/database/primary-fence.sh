@@ -110,7 +110,7 @@ prepare_standby() {
         return 0
     fi
     # The state in pg_control: shut down, shutting down, in crash recovery or in production.
-    case $(od -An -t d4 -j 16 -N 4 "$data/global/pg_control" | tr -d ' ') in
+    case $(integer_at "$data/global/pg_control" 16 4) in
         1 | 3 | 4 | 6)
             if [ ! -e "$data/backup_label" ]; then
                 override "primary_conninfo = ''"
@@ -125,6 +125,44 @@ prepare_standby() {
     done
 }
 
+# Prints the integer of $3 bytes at offset $2 of file $1.
+integer_at() {
+    od -An -t "d$3" -j "$2" -N "$3" "$1" 2>/dev/null | tr -d ' '
+}
+
+# Whether the server would start as a primary with less WAL than the cluster record shows (WalBound, Rollback).
+is_set_back() {
+    control=$data/global/pg_control
+    if [ ! -e "$state/manage-replication" ] || [ -e "$data/standby.signal" ] || [ -e "$data/recovery.signal" ]; then
+        return 1
+    fi
+    bound=$(sed -n "s/.*\.wal=$(integer_at "$control" 0 8),\([0-9]*\),\([0-9]*\),[0-9]*\$/\1 \2/p" \
+        "$state"/pgwatchdog-*.record 2>/dev/null | head -n 1)
+    timeline=${bound% *} lsn=${bound#* }
+    [ "${lsn:-0}" -gt 0 ] || return 1
+    # A later timeline is the result of a point-in-time recovery.
+    [ "$(integer_at "$control" 48 4)" -le "$timeline" ] || return 1
+    # The WAL of a server that was shut down cleanly ends with its last checkpoint.
+    [ "$(integer_at "$control" 32 8)" -lt "$lsn" ] || return 1
+    [ "$(integer_at "$control" 16 4)" != 1 ] || return 0
+    # After a crash, the page with the last byte must exist. Each page has its own LSN in its header.
+    set -- "$data"/pg_wal/????????????????????????
+    segment=$(integer_at "$1" 32 4) page=$(integer_at "$1" 36 4)
+    [ "${segment:-0}" -gt 0 ] && [ "${page:-0}" -gt 0 ] || return 0
+    lsn=$(((lsn - 1) / page * page))
+    file=$(printf '%08X%08X%08X' "$timeline" $((lsn >> 32)) $((lsn % (1 << 32) / segment)))
+    [ "$(integer_at "$data/pg_wal/$file" $((lsn % segment + 8)) 8)" != "$lsn" ]
+}
+
+# Ends the script and lets the server start as it is configured, unless it was set back.
+start_unless_set_back() {
+    is_set_back || exit 0
+    echo "this data directory lacks commits that the cluster has acknowledged, so PostgreSQL starts read-only; see pgwatchdog status"
+    # If a standby that is ahead confirmed its own position, commits would not wait until the next restart.
+    (umask 077 && printf "\nsynchronous_standby_names = 'pgwatchdog_none'\n" >>"$data/postgresql.auto.conf")
+    hold_back "$data"
+}
+
 # Has the server start as a standby unless it may be the primary.
 choose_role() {
     if cat "$state"/backend-*.rewinding 2>/dev/null | grep -qxF "$data"; then
@@ -133,7 +171,8 @@ choose_role() {
     fi
     if [ -e "$state/maintenance" ]; then
         echo "pgwatchdog is in maintenance mode: PostgreSQL starts as it is configured"
-        exit 0
+        start_unless_set_back
+        return
     fi
     version=$(cat "$data/PG_VERSION") || exit 0
     if [ "${version%%.*}" -lt 12 ] || [ -e "$data/standby.signal" ] || [ -e "$data/recovery.signal" ]; then
@@ -152,7 +191,10 @@ choose_role() {
     if is_listed "primary $data"; then
         read_permit
         read_clock
-        [ "$now" -ge "$end" ] || exit 0
+        if [ "$now" -lt "$end" ]; then
+            start_unless_set_back
+            return
+        fi
     elif ! is_listed "former $data"; then
         exit 0
     fi
