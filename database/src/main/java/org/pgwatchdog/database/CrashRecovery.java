@@ -87,6 +87,8 @@ record CrashRecovery(DataDirectory data) {
                         "archive_mode=off",
                         // pg_control must go on saying how the existing WAL was written.
                         "wal_log_hints=" + LOGS_HINTS.matcher(control).find(),
+                        "session_preload_libraries=",
+                        "local_preload_libraries=",
                         "log_destination=stderr",
                         "lc_messages=C");
         List<String> words = new ServerSettings(data).withOptions("--single");

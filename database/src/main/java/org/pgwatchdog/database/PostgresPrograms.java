@@ -27,16 +27,28 @@ final class PostgresPrograms {
     /// For a program that only reads a file.
     private static final Duration READING_MAX = Duration.ofSeconds(5);
 
-    /// For programs that log in. Each has a time limit of its own; the operator's limits are meant for applications.
-    private static final String SESSION = "-c statement_timeout=0 -c lock_timeout=0";
+    /// For programs that log in, because the defaults of a server, database or role are meant for applications. Each program
+    /// has a time limit of its own. With `SQL_ASCII`, the server does not convert file names.
+    private static final String SESSION =
+            "-c statement_timeout=0 -c lock_timeout=0 -c role=none"
+                    + " -c client_encoding=SQL_ASCII -c client_min_messages=notice -c local_preload_libraries=";
+
+    /// A script for `psql` sets these itself, so that it can still read their defaults. A read-only session would fail
+    /// `target_session_attrs`, and could not create the temporary table of `pg_rewind` before PostgreSQL 14.
+    private static final String WITHOUT_SCRIPT =
+            " -c default_transaction_isolation=read\\ committed -c default_transaction_read_only=off"
+                    + " -c idle_in_transaction_session_timeout=0 -c jit=off -c max_parallel_workers_per_gather=0 -c work_mem=64MB"
+                    + " -c search_path=pg_catalog";
 
     private static final Pattern ERROR = Pattern.compile("\\b(error|fatal|ERROR|FATAL): +");
 
     private final CommandRunner runner = new CommandRunner();
     private final DataDirectory data;
     private final Path binaries;
+    private final int version;
 
-    private PostgresPrograms(DataDirectory data, Path binaries) {
+    private PostgresPrograms(DataDirectory data, Path binaries, int version) {
+        this.version = version;
         this.data = data;
         this.binaries = binaries;
     }
@@ -48,7 +60,7 @@ final class PostgresPrograms {
 
     /// The same for a data directory that may be empty.
     static PostgresPrograms of(DataDirectory data, int version) throws IOException {
-        return new PostgresPrograms(data, Installation.programs(data, version));
+        return new PostgresPrograms(data, Installation.programs(data, version), version);
     }
 
     boolean has(String program) {
@@ -183,7 +195,12 @@ final class PostgresPrograms {
             throws IOException {
         Map<String, String> environment = Map.of("LC_ALL", "C");
         if (name.equals("psql") || name.equals("pg_basebackup") || name.equals("pg_rewind")) {
-            environment = Map.of("LC_ALL", "C", "PGOPTIONS", SESSION);
+            environment =
+                    Map.of(
+                            "LC_ALL",
+                            "C",
+                            "PGOPTIONS",
+                            sessionOptions(name.equals("psql") && arguments.contains("-f")));
         }
         if (!Account.isProcessRoot()) {
             return new CommandLine(name, program, arguments, environment);
@@ -202,6 +219,13 @@ final class PostgresPrograms {
                                 program.toString()));
         words.addAll(arguments);
         return new CommandLine(name, AS_USER, words, environment);
+    }
+
+    private String sessionOptions(boolean runsScript) {
+        return SESSION
+                + (runsScript ? "" : WITHOUT_SCRIPT)
+                + (version >= 14 ? " -c idle_session_timeout=0" : "")
+                + (version >= 17 ? " -c transaction_timeout=0" : "");
     }
 
     /// Never root: the data directory names the programs, and it may be a link that another user has made.

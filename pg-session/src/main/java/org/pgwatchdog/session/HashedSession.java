@@ -41,7 +41,8 @@ final class HashedSession implements PgSession {
             LoginTarget target,
             List<InetAddress> addresses,
             LoginTarget.Limits limits,
-            Credential.Md5Hash hash)
+            Credential.Md5Hash hash,
+            String options)
             throws SessionException {
         LoginSockets sockets = new LoginSockets();
         try (Cutoff cutoff = new Cutoff(limits.whole(), sockets::cut)) {
@@ -50,7 +51,7 @@ final class HashedSession implements PgSession {
                         ScopedValue.where(LoginSockets.CURRENT, sockets)
                                 .call(() -> connect(target, addresses, limits));
                 HashedSession session = new HashedSession(socket);
-                session.logIn(target, hash);
+                session.logIn(startup(target, options), hash);
                 return session;
             } catch (IOException e) {
                 sockets.cut();
@@ -84,8 +85,8 @@ final class HashedSession implements PgSession {
         throw failure;
     }
 
-    private void logIn(LoginTarget target, Credential.Md5Hash hash) throws IOException {
-        out.write(startup(target));
+    private void logIn(byte[] startup, Credential.Md5Hash hash) throws IOException {
+        out.write(startup);
         while (true) {
             Message message = read();
             switch (message.type) {
@@ -102,7 +103,7 @@ final class HashedSession implements PgSession {
         }
     }
 
-    private static byte[] startup(LoginTarget target) {
+    private static byte[] startup(LoginTarget target, String options) {
         String words =
                 "user\0"
                         + target.user()
@@ -110,6 +111,8 @@ final class HashedSession implements PgSession {
                         + target.database()
                         + "\0application_name\0"
                         + target.applicationName()
+                        + "\0client_encoding\0UTF8\0DateStyle\0ISO"
+                        + (options.isEmpty() ? "" : "\0options\0" + options)
                         + "\0\0";
         byte[] bytes = words.getBytes(StandardCharsets.UTF_8);
         return ByteBuffer.allocate(8 + bytes.length)

@@ -37,6 +37,7 @@ public final class LoginLine implements AutoCloseable {
     private final String name;
     private final LoginTarget target;
     private final LoginTarget.Limits limits;
+    private final String options;
     private final ReentrantLock opening = new ReentrantLock();
     private volatile @Nullable Pool pool;
     private volatile @Nullable PgSession current;
@@ -50,6 +51,12 @@ public final class LoginLine implements AutoCloseable {
     /// @param name the name of the pool, for logs and its threads
     /// @param limits the time limits of each login
     public LoginLine(String name, LoginTarget target, LoginTarget.Limits limits) {
+        this(name, target, limits, "");
+    }
+
+    /// @param options the server's options for each session, as in `PGOPTIONS`; a connection pooler may refuse them
+    public LoginLine(String name, LoginTarget target, LoginTarget.Limits limits, String options) {
+        this.options = options;
         this.name = name;
         this.target = target;
         this.limits = limits;
@@ -98,7 +105,8 @@ public final class LoginLine implements AutoCloseable {
         return switch (credential) {
             case Credential.Clear(String password) -> borrow(password);
             case Credential.None _ -> borrow(null);
-            case Credential.Md5Hash hash -> HashedSession.open(target, addresses, limits, hash);
+            case Credential.Md5Hash hash ->
+                    HashedSession.open(target, addresses, limits, hash, options);
         };
     }
 
@@ -234,6 +242,9 @@ public final class LoginLine implements AutoCloseable {
         properties.setProperty("user", user);
         if (password != null) {
             properties.setProperty("password", password);
+        }
+        if (!options.isEmpty()) {
+            properties.setProperty("options", options);
         }
         properties.setProperty("ApplicationName", target.applicationName());
         properties.setProperty("connectTimeout", wholeSeconds(connect));

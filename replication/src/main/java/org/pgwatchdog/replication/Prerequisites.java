@@ -452,9 +452,8 @@ public final class Prerequisites {
         }
     }
 
-    /// A superuser's session must not run functions that other users have created.
     private List<List<String>> ask(String sql) throws IOException {
-        return server.askAsOwner("SET search_path = pg_catalog;\n" + sql);
+        return Sql.askAsOwner(server, sql);
     }
 
     private boolean isTrue(String expression) throws IOException {

@@ -72,7 +72,7 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
                             "run pgwatchdog doctor when it runs"));
             return new PrimaryComparison(primary, found);
         }
-        Source local = query -> server.askAsOwner("SET search_path = pg_catalog;\n" + query);
+        Source local = query -> Sql.askAsOwner(server, query);
         ServerProfile ours = ServerProfile.read(local);
         if (ours.version() != theirs.version()) {
             found.add(otherVersion(theirs.version(), ours.version()));

@@ -26,14 +26,17 @@ record ServerProfile(
                     + READS_ACCESS_RULES.formatted("current_user")
                     + ")::int FROM pg_control_system()";
 
-    /// `setting` would be the effective value, which for `tcp_keepalives_idle` depends on the kind of socket.
+    /// `setting` would be the effective value, which for `tcp_keepalives_idle` depends on the kind of socket. The subquery
+    /// runs first, and undoes the session's own settings until the end of the statement, so that these are compared, too.
     private static final String SETTINGS =
             """
             SELECT name, regexp_replace(coalesce(reset_val, ''), '[[:cntrl:]]', ' ', 'g'), coalesce(unit, ''),
               CASE WHEN source NOT IN ('configuration file', 'command line') THEN 'DEFAULT'
                 WHEN sourcefile LIKE '%/postgresql.auto.conf' THEN 'ALTER_SYSTEM' ELSE 'FILE' END,
               (context = 'postmaster')::int, pending_restart::int
-            FROM pg_settings WHERE source NOT IN ('client', 'session', 'user', 'database', 'database user', 'global')\
+            FROM pg_settings WHERE source NOT IN ('client', 'session', 'user', 'database', 'database user', 'global')
+              AND (SELECT count(set_config(name, NULL, true)) FROM pg_settings
+                WHERE source = 'session' AND name NOT IN ('search_path', 'transaction_timeout')) >= 0\
             """;
 
     /// The column `options` is not read, because it can contain the password for an LDAP or RADIUS server.

@@ -1,19 +1,23 @@
 package org.pgwatchdog.replication;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.session.FailureKind;
 import org.pgwatchdog.session.LoginLine;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PgSession;
 import org.pgwatchdog.session.SessionException;
 import org.pgwatchdog.session.SessionLimits;
+import org.pgwatchdog.session.SessionSettings;
 
 /// The sessions with one server. Blocks, with a limit. Thread-safe.
 final class Sql implements AutoCloseable {
@@ -22,17 +26,22 @@ final class Sql implements AutoCloseable {
 
     private static final Duration LOGIN = Duration.ofSeconds(2);
 
-    /// The operator's timeouts are meant for applications; each query here has a limit of its own. The search path keeps a
-    /// superuser's session from running functions that other users have created.
-    private static final String SETTINGS =
-            "SET statement_timeout = 0; SET lock_timeout = 0; SET search_path = pg_catalog";
+    /// These parameters take effect before [SessionSettings] could override them.
+    private static final String OPTIONS =
+            "-c statement_timeout=0 -c lock_timeout=0 -c local_preload_libraries=";
 
-    private static final String SINCE_17 = "; SET transaction_timeout = 0";
+    /// Only a superuser may use this option. It is a last resort, because such a library may audit the session.
+    private static final String WITHOUT_LIBRARIES = OPTIONS + " -c session_preload_libraries=";
+
+    /// The SQLSTATEs of a library that is missing or incompatible.
+    private static final Set<String> LIBRARY_ERRORS = Set.of("58P01", "XX000");
+
+    private record Login(LoginTarget target, String options) {}
 
     private final Supplier<List<LoginTarget>> logins;
     private final boolean keeps;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Map<LoginTarget, LoginLine> lines = new ConcurrentHashMap<>();
+    private final Map<Login, LoginLine> lines = new ConcurrentHashMap<>();
     private @Nullable PgSession session;
     private long since;
 
@@ -84,7 +93,7 @@ final class Sql implements AutoCloseable {
         boolean usable = false;
         try {
             if (isNew) {
-                open.ask(SETTINGS + (open.serverVersion() >= 170_000 ? SINCE_17 : ""), QUICK);
+                SessionSettings.ADMINISTRATION.applyTo(open, QUICK);
             }
             List<List<String>> rows = open.ask(query, limit);
             usable = keeps;
@@ -112,8 +121,26 @@ final class Sql implements AutoCloseable {
     }
 
     private PgSession open(LoginTarget way) throws SessionException {
+        try {
+            return open(way, OPTIONS);
+        } catch (SessionException failure) {
+            if (failure.sqlState().filter(LIBRARY_ERRORS::contains).isEmpty()) {
+                throw failure;
+            }
+            try {
+                return open(way, WITHOUT_LIBRARIES);
+            } catch (SessionException _) {
+                throw failure;
+            }
+        }
+    }
+
+    private PgSession open(LoginTarget way, String options) throws SessionException {
         return lines.computeIfAbsent(
-                        way, _ -> new LoginLine("replication", way, LoginTarget.Limits.of(LOGIN)))
+                        new Login(way, options),
+                        _ ->
+                                new LoginLine(
+                                        "replication", way, LoginTarget.Limits.of(LOGIN), options))
                 .open();
     }
 
@@ -122,6 +149,13 @@ final class Sql implements AutoCloseable {
             session.close();
             session = null;
         }
+    }
+
+    /// Runs statements with `psql` as the owner of a local server, with the same settings as in the other sessions.
+    static List<List<String>> askAsOwner(LocalServer server, String statements) throws IOException {
+        String settings =
+                SessionSettings.ADMINISTRATION.statements(server.data().version() * 10_000);
+        return server.askAsOwner(settings + "\n" + statements);
     }
 
     /// A text as a constant of SQL, whatever `standard_conforming_strings` says.

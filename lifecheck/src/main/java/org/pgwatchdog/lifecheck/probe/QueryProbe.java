@@ -2,6 +2,7 @@ package org.pgwatchdog.lifecheck.probe;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
@@ -21,6 +22,12 @@ public final class QueryProbe implements AutoCloseable {
     /// The application name that natives of 4.7 use.
     private static final String APPLICATION_NAME = "lifecheck_ping";
 
+    /// The SQLSTATEs with which PostgreSQL enforces the defaults of a session: a serializable transaction on a standby,
+    /// `statement_timeout`, `lock_timeout` and `transaction_timeout`. These defaults are not overridden, because Pgpool-II may
+    /// pass the connection on to an application.
+    private static final Set<String> ERRORS_OF_DEFAULTS =
+            Set.of("0A000", "57014", "55P03", "25P04");
+
     private final QuerySettings settings;
     private final Duration limit;
     private final Map<NodeId, LoginLine> lines = new ConcurrentHashMap<>();
@@ -32,7 +39,8 @@ public final class QueryProbe implements AutoCloseable {
     }
 
     /// Sends the query. Any answer except an error is a success. If pgpool refuses `wd_lifecheck_user` or has no free
-    /// process, that proves nothing about its health. If it has no backends, it counts as failed.
+    /// process, that proves nothing about its health. If it has no backends, it counts as failed. If it relays one of
+    /// [#ERRORS_OF_DEFAULTS], it works.
     public ProbeOutcome ask(NodeAddress node) {
         LoginLine line = lines.computeIfAbsent(node.id(), _ -> lineTo(node));
         try (PgSession session = line.open()) {
@@ -40,6 +48,9 @@ public final class QueryProbe implements AutoCloseable {
             return new ProbeOutcome.Answered();
         } catch (SessionException e) {
             String state = e.sqlState().orElse("");
+            if (ERRORS_OF_DEFAULTS.contains(state)) {
+                return new ProbeOutcome.Answered();
+            }
             boolean turnedAway = state.startsWith("28") || state.equals("53300");
             return new ProbeOutcome.Failed(
                     String.valueOf(e.getMessage()),

@@ -99,6 +99,24 @@ class QueryProbeTest {
     }
 
     @Test
+    void defaultsOfTheSessionDoNotMakeANodeFail() throws Exception {
+        server.execute(
+                "ALTER ROLE trusting SET default_transaction_isolation = serializable",
+                "ALTER ROLE trusting SET statement_timeout = 500");
+        try (PostgresServer standby = server.standby("strict");
+                QueryProbe probe =
+                        new QueryProbe(
+                                settings("trusting", PoolPassword.NONE, "SELECT 1"), LONG_LIMIT)) {
+            assertThat(probe.ask(node(standby.port()))).isEqualTo(new ProbeOutcome.Answered());
+            assertThat(standby.log()).contains("cannot use serializable mode");
+            assertThat(ask("trusting", PoolPassword.NONE, "SELECT pg_sleep(60)"))
+                    .isEqualTo(new ProbeOutcome.Answered());
+        } finally {
+            server.execute("ALTER ROLE trusting RESET ALL");
+        }
+    }
+
+    @Test
     void noSessionIsKeptBetweenQuestions() throws Exception {
         try (QueryProbe probe =
                 new QueryProbe(settings("trusting", PoolPassword.NONE, "SELECT 1"), LIMIT)) {

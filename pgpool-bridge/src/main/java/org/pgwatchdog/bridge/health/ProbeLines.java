@@ -11,6 +11,7 @@ import org.pgwatchdog.session.LoginLine;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PgSession;
 import org.pgwatchdog.session.SessionException;
+import org.pgwatchdog.session.SessionSettings;
 
 /// Connection pools for queries on demand, one for each backend and login. Each serves one caller at a time and keeps
 /// no session between two queries. Thread-safe.
@@ -39,9 +40,22 @@ final class ProbeLines implements AutoCloseable {
             throw SessionException.busy(limits.whole());
         }
         try (PgSession session = line.way.open()) {
+            overrideDefaults(session, budget);
             return inquiry.ask(session, budget);
         } finally {
             line.turn.unlock();
+        }
+    }
+
+    /// A server that only resembles PostgreSQL may refuse a parameter, and still answer the queries.
+    private static void overrideDefaults(PgSession session, TimeLimit budget)
+            throws SessionException {
+        try {
+            SessionSettings.CHECK.applyTo(session, budget.asTimeout());
+        } catch (SessionException e) {
+            if (!e.isStatementError()) {
+                throw e;
+            }
         }
     }
 

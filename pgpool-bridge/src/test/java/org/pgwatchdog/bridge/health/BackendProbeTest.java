@@ -55,6 +55,21 @@ class BackendProbeTest {
     }
 
     @Test
+    void standbyIsRecognizedAlthoughTransactionsAreSerializable() throws Exception {
+        server.execute("ALTER ROLE trusting SET default_transaction_isolation = serializable");
+        try (PostgresServer standby = server.standby("strict")) {
+            assertThat(
+                            probe.probe(
+                                    Targets.target(
+                                            standby, Targets.login("trusting", "", ""), TIMES),
+                                    LIMIT))
+                    .isEqualTo(new ProbeOutcome.Answered(BackendRole.STANDBY));
+        } finally {
+            server.execute("ALTER ROLE trusting RESET ALL");
+        }
+    }
+
+    @Test
     void knockIsAnsweredWithoutAPasswordAndLeavesNoLineInTheServersLog() throws Exception {
         String before = server.log();
         for (String user : List.of("scrambled", "hashed")) {
