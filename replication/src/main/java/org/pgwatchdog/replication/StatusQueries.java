@@ -103,7 +103,7 @@ final class StatusQueries {
                 """),
         PAUSED("CASE WHEN standby THEN pg_is_wal_replay_paused() END"),
         DELAYED("standby AND current_setting('recovery_min_apply_delay') <> '0'"),
-        COMMITS_LOCALLY("current_setting('synchronous_commit') IN ('off', 'local')"),
+        COMMIT_SETTINGS(CommitSettings.FINGERPRINT),
         CONFIRMING_STANDBYS(
                 "(SELECT count(*) FROM pg_stat_get_wal_senders() WHERE sync_state IN ('sync', 'quorum'))"),
         CHECKPOINTER_BUSY("standby AND " + CHECKPOINTER_IS_BUSY),
@@ -165,6 +165,7 @@ final class StatusQueries {
     private final IntFunction<String> managedConninfo;
     private final ServerTimelines timelines;
     private final ConfigurationCheck configuration;
+    private final CommitSettings commits;
 
     /// @param managedConninfo the `primary_conninfo` that pgwatchdog would give it, by the number of its source
     StatusQueries(ReplicationPlan plan, int backend, Sql sql, IntFunction<String> managedConninfo) {
@@ -174,6 +175,7 @@ final class StatusQueries {
         this.managedConninfo = managedConninfo;
         this.timelines = new ServerTimelines(sql);
         this.configuration = new ConfigurationCheck(sql);
+        this.commits = new CommitSettings(sql);
     }
 
     int backend() {
@@ -198,6 +200,8 @@ final class StatusQueries {
                         && conninfo.equals(managedConninfo.apply(source))
                         && slot.equals(Slots.of(backend));
         long timeline = timeline(row);
+        commits.update(Column.COMMIT_SETTINGS.of(row));
+        boolean synchronous = !Column.SYNCHRONOUS_NAMES.of(row).isBlank();
         return new Report(
                 backend,
                 standby ? Report.State.STANDBY : Report.State.PRIMARY,
@@ -214,7 +218,7 @@ final class StatusQueries {
                         Column.SYNCHRONOUS_NAMES.of(row),
                         slots(Column.SLOTS.of(row))),
                 Trouble.NONE,
-                configuration.addTo(details(row, timeline)));
+                commits.addTo(configuration.addTo(details(row, timeline)), !standby, synchronous));
     }
 
     private long timeline(List<String> row) throws SessionException {
@@ -258,9 +262,8 @@ final class StatusQueries {
         if (Column.CHECKPOINTER_BUSY.isTrue(row)) {
             flags.add(Flag.CHECKPOINTER_BUSY);
         }
-        if (Column.COMMITS_LOCALLY.isTrue(row)) {
-            flags.add(Flag.COMMITS_LOCALLY);
-        } else if (primary
+        if (primary
+                && commits.someCommitsWait()
                 && Column.CONFIRMING_STANDBYS.number(row)
                         < SynchronousStandbys.of(Column.SYNCHRONOUS_NAMES.of(row)).count()) {
             flags.add(Flag.COMMITS_WAIT);

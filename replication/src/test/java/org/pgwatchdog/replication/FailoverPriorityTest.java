@@ -9,6 +9,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.SynchronousMode;
+import org.pgwatchdog.replication.rules.Trouble;
 
 /// Real servers, of which backend 1 has the failover priority 0.
 @Execution(ExecutionMode.CONCURRENT)
@@ -30,7 +31,12 @@ class FailoverPriorityTest {
             trio.sql(
                     1, "ALTER SYSTEM SET recovery_min_apply_delay = '1h'; SELECT pg_reload_conf()");
             trio.until("the delayed standby is detached", () -> !trio.attached.contains(1));
-            trio.until("no warnings", () -> trio.forecast().warnings().isEmpty());
+            trio.until(
+                    "no warnings except for fsync",
+                    () ->
+                            trio.forecast().warnings().stream()
+                                    .allMatch(one ->
+                                            one.trouble().code() == Trouble.Code.NOT_DURABLE));
             trio.sql(0, "INSERT INTO written VALUES (1)");
 
             String sender =

@@ -53,7 +53,7 @@ public record Details(
         RESTORE_HANGS,
         /// A configuration file has an error that makes PostgreSQL ignore every reload.
         RELOAD_FAILS,
-        /// `synchronous_commit` is `off` or `local`, so commits do not wait for standbys.
+        /// `synchronous_commit` is `off` or `local` for the server, a database or a role, so some commits do not wait for standbys.
         COMMITS_LOCALLY,
         /// Commits on this primary wait for a synchronous standby that does not confirm them.
         COMMITS_WAIT,

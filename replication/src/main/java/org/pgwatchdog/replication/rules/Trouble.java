@@ -37,6 +37,8 @@ public record Trouble(Code code, String cause, String remedy) {
         PENDING_RESTART,
         SETTINGS_DIFFER,
         RECOVERY_TARGET,
+        COMMITS_LOCALLY,
+        NOT_DURABLE,
         ARCHIVER_FAILING,
         UNARCHIVED_WAL,
         LOGICAL_SLOT_AT_RISK,

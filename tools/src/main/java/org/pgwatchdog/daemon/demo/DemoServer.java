@@ -65,7 +65,6 @@ final class DemoServer {
                 unix_socket_directories = ''
                 shared_buffers = '16MB'
                 dynamic_shared_memory_type = mmap
-                fsync = off
                 wal_log_hints = on
                 synchronous_standby_names = 'ANY 1 (*)'
                 """);
