@@ -34,6 +34,16 @@ groups:
           summary: The virtual IP is held, but no other node reaches a pool through it
           runbook: Run `pgwatchdog doctor` on the leader, and look at the route and at what filters port 9999.
 
+      # One successful login is enough, because a node that is cut off fails by itself. A node that cannot check has no sample.
+      - alert: PgwatchdogClientsNotServed
+        expr: max by (job) (pgwatchdog_clients_served) == 0
+        for: 15s
+        labels:
+          severity: critical
+        annotations:
+          summary: A login through the virtual IP does not reach a primary that can commit
+          runbook: Run `pgwatchdog status`; the line "clients" gives the reason.
+
       - alert: PgwatchdogNoQuorum
         expr: max by (job) (pgwatchdog_quorum) < 0
         for: 10s

@@ -239,3 +239,13 @@ tests:
       - expr: count(ALERTS{alertname="PgwatchdogFailoverWarning", alertstate="firing", backend="1", code="pending-restart", severity="warning"})
         eval_time: 6m
         exp_samples: [{labels: '{}', value: 1}]
+  - name: first one node and then all nodes find that clients are not served
+    interval: 5s
+    input_series:
+      - {series: 'pgwatchdog_clients_served{instance="a"}', values: '0x30'}
+      - {series: 'pgwatchdog_clients_served{instance="b"}', values: '1x11 0x18'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="PgwatchdogClientsNotServed"})', eval_time: 50s, exp_samples: []}
+      - expr: count(ALERTS{alertname="PgwatchdogClientsNotServed", alertstate="firing", severity="critical"})
+        eval_time: 90s
+        exp_samples: [{labels: '{}', value: 1}]

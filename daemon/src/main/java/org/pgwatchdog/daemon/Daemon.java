@@ -27,6 +27,7 @@ import org.pgwatchdog.core.model.LifecheckStatus;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.bridge.BridgedPool;
+import org.pgwatchdog.daemon.bridge.DatabaseDriver;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.control.ControlServer;
@@ -45,6 +46,7 @@ import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.loop.ProcessClock;
 import org.pgwatchdog.daemon.peer.PeerOrders;
 import org.pgwatchdog.daemon.placement.LocalServers;
+import org.pgwatchdog.daemon.reach.ClientProbe;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.reach.Suspects;
@@ -198,6 +200,7 @@ public final class Daemon {
     private NodeListeners listenersOf(ControlHandler controlHandler, HeldLease lease) {
         StatusPages pages =
                 new StatusPages(
+                        reports::cluster,
                         reports::status,
                         reports::metrics,
                         new ExplanationCache(nodeHistory::explain),
@@ -281,6 +284,8 @@ public final class Daemon {
                 suspects,
                 pools,
                 watches,
+                new ClientProbe(
+                        new DatabaseDriver.Secrets(options.keyFile(), options.pcpPassfile())),
                 vip.method(),
                 escalation);
     }

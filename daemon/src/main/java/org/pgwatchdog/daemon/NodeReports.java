@@ -16,8 +16,10 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.failover.ManagedReplication;
 import org.pgwatchdog.daemon.failover.ReplicationStatus;
+import org.pgwatchdog.daemon.reach.ClientProbe;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.Suspects;
+import org.pgwatchdog.daemon.status.ClientService;
 import org.pgwatchdog.daemon.status.MetricsFormat;
 import org.pgwatchdog.daemon.status.MetricsText;
 import org.pgwatchdog.daemon.status.PrimaryHistory;
@@ -44,6 +46,7 @@ record NodeReports(
         Suspects suspects,
         PeerPoolReports pools,
         Watches watches,
+        ClientProbe clients,
         String vipMethod,
         EscalationRunner escalation) {
     /// Reports that may be in progress; one more fails. More than the control socket and HTTP have connections.
@@ -56,9 +59,12 @@ record NodeReports(
 
     /// The current status; fails if the core does not answer in time.
     CompletableFuture<StatusDocument> status() {
-        return stack.snapshot()
-                .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-                .thenApplyAsync(this::document, NodeReports::inBackground);
+        return cluster().thenApplyAsync(this::document, NodeReports::inBackground);
+    }
+
+    /// The core's part of the status, for which no server is contacted.
+    CompletableFuture<ClusterSnapshot> cluster() {
+        return stack.snapshot().orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private static void inBackground(Runnable report) {
@@ -120,12 +126,14 @@ record NodeReports(
                         watches.drift().monitors(),
                         watches.drift().readiness(),
                         escalation.vip().region());
+        Supplier<ClientService> service = clients.start(settings.get(), cluster, report);
         ReplicationStatus replication =
                 bridge.replication().map(ManagedReplication::status).orElse(ReplicationStatus.NONE);
         return new StatusDocument(
                 VERSION,
                 cluster,
                 report,
+                service.get().considering(replication),
                 new StatusDocument.Backends(
                         settings.get().cluster().poolConfig().backends(),
                         bridge.quarantined(),

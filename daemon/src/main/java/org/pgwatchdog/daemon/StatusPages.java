@@ -25,11 +25,13 @@ import org.pgwatchdog.daemon.status.StatusDocument;
 
 /// The pages of the HTTP endpoint. Users' monitoring relies on their paths and formats.
 ///
+/// @param cluster all that the health checks need; they must not cause a login or wait for a server
 /// @param status the current status; fails if the core does not answer
 /// @param metrics formats the metrics for a status
 /// @param takeovers explains takeovers
 /// @param facts this node's events, oldest first
 record StatusPages(
+        Supplier<CompletableFuture<ClusterSnapshot>> cluster,
         Supplier<CompletableFuture<StatusDocument>> status,
         BiFunction<MetricsFormat, StatusDocument, String> metrics,
         ExplanationCache takeovers,
@@ -44,9 +46,9 @@ record StatusPages(
         for (String script : List.of("words.js", "story.js", "page.js")) {
             pages.put("/" + script, _ -> file(script, "text/javascript"));
         }
-        pages.put("/livez", _ -> with(_ -> HttpAnswer.text(200, "ok")));
-        pages.put("/readyz", _ -> with(StatusPages::readiness));
-        pages.put("/leader", _ -> with(StatusPages::leadership));
+        pages.put("/livez", _ -> cluster.get().thenApply(_ -> HttpAnswer.text(200, "ok")));
+        pages.put("/readyz", _ -> cluster.get().thenApply(StatusPages::readiness));
+        pages.put("/leader", _ -> cluster.get().thenApply(StatusPages::leadership));
         pages.put("/status", _ -> with(document -> HttpAnswer.json(document.toJson())));
         pages.put(
                 "/metrics",
@@ -95,16 +97,14 @@ record StatusPages(
     }
 
     /// Ready means joined: a leader, or a standby that knows its leader.
-    private static HttpAnswer readiness(StatusDocument document) {
-        ClusterSnapshot cluster = document.cluster();
+    private static HttpAnswer readiness(ClusterSnapshot cluster) {
         WatchdogState state = cluster.localNode().state();
         boolean joined = state == WatchdogState.LEADER || state == WatchdogState.STANDBY;
         return HttpAnswer.text(joined && cluster.leader().isPresent() ? 200 : 503, state.label());
     }
 
     /// 200 only on the leader that may hold the virtual IP; clients belong there.
-    private static HttpAnswer leadership(StatusDocument document) {
-        ClusterSnapshot cluster = document.cluster();
+    private static HttpAnswer leadership(ClusterSnapshot cluster) {
         String role = StatusDocument.roleOf(cluster, cluster.localNode());
         return HttpAnswer.text(role.equals("active") ? 200 : 503, role);
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.explain.ExplanationCache;
@@ -20,6 +21,9 @@ class StatusPagesTest {
 
     private final Map<String, HttpPage> pages =
             new StatusPages(
+                            () ->
+                                    CompletableFuture.completedFuture(
+                                            Samples.snapshot(WatchdogState.LEADER)),
                             () -> new CompletableFuture<>(),
                             (_, _) -> "",
                             new ExplanationCache(this::explained),
@@ -40,6 +44,13 @@ class StatusPagesTest {
         assertThat(page.body()).doesNotContain("style=", "<style", "<script>", "onclick");
         assertThat(answerOf("/page.js").contentType()).startsWith("text/javascript");
         assertThat(answerOf("/page.css").contentType()).startsWith("text/css");
+    }
+
+    @Test
+    void healthChecksDoNotWaitForTheStatus() {
+        for (String path : List.of("/livez", "/readyz", "/leader")) {
+            assertThat(pages.get(path).answer("").toCompletableFuture()).isCompleted();
+        }
     }
 
     @Test

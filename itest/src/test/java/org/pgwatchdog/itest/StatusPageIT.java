@@ -39,14 +39,14 @@ class StatusPageIT extends OwnClusterScenario {
 
         try (Browser browser = Browser.on(standby.host())) {
             browser.open("http://127.0.0.1:9900/");
-            awaitText(browser, "#verdict", "Clients are served by node " + leader.id());
+            awaitText(browser, "#verdict", "Node " + leader.id() + " is the leader");
 
             leader.killMinus9();
 
             ClusterNode next =
                     cluster.awaitOneCluster(
                             cluster.nodesBut(leader), cluster.timings().coldStart());
-            awaitText(browser, "#verdict", "Clients are served by node " + next.id());
+            awaitText(browser, "#verdict", "Node " + next.id() + " is the leader");
             awaitText(browser, "#nodes .gone", "Node " + leader.id());
             awaitText(
                     browser,

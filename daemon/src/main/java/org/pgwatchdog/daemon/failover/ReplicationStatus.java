@@ -79,6 +79,16 @@ public record ReplicationStatus(
                 .max(Comparator.comparingLong(Report::timeline));
     }
 
+    /// Why the primary completes no commits, according to its own node.
+    public Optional<String> whyCommitsHang() {
+        return primary()
+                .map(Report::trouble)
+                .filter(it ->
+                        it.code() == Trouble.Code.COMMITS_WAIT
+                                || it.code() == Trouble.Code.WAL_STALLED)
+                .map(Trouble::cause);
+    }
+
     /// How many bytes of the primary's WAL a standby has not replayed; empty if it has WAL that the primary lacks.
     public OptionalLong lagBytes(int backend) {
         Optional<Report> standby = of(backend).filter(one -> one.is(Report.State.STANDBY));

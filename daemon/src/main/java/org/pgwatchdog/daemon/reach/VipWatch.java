@@ -162,7 +162,7 @@ final class VipWatch implements AutoCloseable {
     }
 
     /// The pgpool port of the leader; without a leader, that of this node.
-    private static int portOf(ClusterSnapshot cluster) {
+    static int portOf(ClusterSnapshot cluster) {
         return leaderOf(cluster).orElse(cluster.localNode()).address().pgpoolPort();
     }
 

@@ -55,6 +55,7 @@ public final class MetricsText {
             VipFigures vip) {
         MetricsText metrics = new MetricsText(format);
         metrics.cluster(status);
+        metrics.clients(status.clients().state());
         metrics.peers(status.cluster());
         metrics.suspicions(status);
         metrics.reach(status.vip().reach());
@@ -134,6 +135,15 @@ public final class MetricsText {
                                 "lease_remaining_seconds",
                                 "Remaining time of the lease on the virtual IP.",
                                 seconds(rest)));
+    }
+
+    private void clients(ClientService.State state) {
+        gauges(
+                "clients_served",
+                "1 if a login through the virtual IP reaches a primary that can commit, 0 if it does not; absent if this is unknown.");
+        if (state != ClientService.State.UNKNOWN) {
+            sample("", bit(state == ClientService.State.SERVED));
+        }
     }
 
     private void witness(WitnessStanding witness) {

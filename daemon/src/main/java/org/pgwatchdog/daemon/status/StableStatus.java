@@ -17,6 +17,7 @@ public final class StableStatus {
                     "at",
                     "since",
                     "checkedAt",
+                    "pending",
                     "latencyMs",
                     "lastHeardMs",
                     "inStateMs",

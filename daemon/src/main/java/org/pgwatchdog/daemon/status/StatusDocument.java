@@ -37,6 +37,7 @@ public record StatusDocument(
         String version,
         ClusterSnapshot cluster,
         VipReport vip,
+        ClientService clients,
         Backends backends,
         Optional<Takeover> lastTakeover,
         Supplier<List<Promotion>> primaryChanges,
@@ -95,6 +96,7 @@ public record StatusDocument(
                                 .map(this::leaderJson))
                 .put("quorum", quorumJson())
                 .put("vip", vipJson())
+                .put("clients", clients.toJson())
                 .put("zone", vip.reach().zone().map(ReachReport.Zone::toJson))
                 .put("outside", vip.reach().outside().map(ReachReport.Outside::toJson))
                 .put("paused", cluster.paused())

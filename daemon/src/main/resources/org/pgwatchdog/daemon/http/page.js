@@ -75,9 +75,10 @@ function verdict(s, found) {
   if (s.quorum.code < 0) return bad(`the leader, node ${leader.id}, has no quorum`, `${count}, but ${s.quorum.required} are needed.`);
   if (leader.pgpoolUp === false) return bad(`Pgpool-II on node ${leader.id}, the leader, is down`, `${count}.`);
   if (words.length && words.every(n => !n.vipReachable.ok)) return bad("the virtual IP does not respond", `Node ${leader.id} is the leader, but no other node can reach Pgpool-II through the virtual IP.`);
+  if (s.clients?.state === "not-served") return {level: "bad", head: "Clients are not served", more: word(s.clients.detail)};
   const since = el("span", "", `${count}. Node ${leader.id} has been the leader for `, ticking(Date.parse(s.leader.since)), ".");
   if (s.vip.address && leader.id === s.local.id && !s.vip.held) return {level: "warn", head: `Node ${leader.id} is the leader and is assigning the virtual IP`, more: since};
-  const served = s.vip.address ? `Clients are served by node ${leader.id}` : `Node ${leader.id} is the leader`;
+  const served = s.clients?.state === "served" ? `Clients are served by node ${leader.id}` : `Node ${leader.id} is the leader`;
   if (!found.length) return {level: "ok", head: served, more: since};
   return {level: "warn", head: served, but: found.length === 1 ? "One problem needs attention." : `${found.length} problems need attention.`, more: since};
 }
@@ -116,6 +117,10 @@ function addressCard(s) {
     el("p", holder === null ? "bad" : "", !vip.address ? "none is configured" : holder === null ? "not assigned to any node" : `assigned to node ${holder}`),
   ];
   if (seen?.ok) lines.push(el("p", "quiet", `responds to this node in ${seen.latencyMs} ms`));
+  if (s.clients) {
+    const [kind, label] = {"served": ["ok", "served"], "not-served": ["bad", "NOT SERVED"]}[s.clients.state] ?? ["quiet", "unknown whether clients are served"];
+    lines.push(el("p", kind, `${label}: `, word(s.clients.detail)));
+  }
   // Of the address on this host there is nothing more to say; route tables and names lead somewhere.
   const ways = (vip.monitors ?? []).filter(m => m.kind !== "address");
   if (ways.length) lines.push(el("ul", "", ...ways.map(wayLine)));
@@ -237,7 +242,7 @@ function drawWays() {
       if (sign) draw("text", kind, {x: to.x, y: deep}, sign);
     }
   }
-  const leader = s.vip.address ? s.nodes.find(n => isServing(n)) : null;
+  const leader = s.vip.address && s.clients?.state !== "not-served" ? s.nodes.find(n => isServing(n)) : null;
   $("legend").textContent = [leader ? "Green line: the path of client connections." : "", s.nodes.length > 1 && (row || column) ? `Thin lines: the connections of node ${s.local.id} to the other nodes.` : ""].join(" ").trim();
   if (!leader) return;
   const primary = document.querySelector("#backends .primary");

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +24,12 @@ import org.pgwatchdog.awsstandin.world.World;
 import org.pgwatchdog.awsstandin.world.WorldBuilder;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.core.model.WatchdogState;
+import org.pgwatchdog.daemon.Samples;
+import org.pgwatchdog.daemon.bridge.DatabaseDriver;
+import org.pgwatchdog.daemon.status.ClientService;
 import org.pgwatchdog.daemon.status.ReachReport;
+import org.pgwatchdog.daemon.status.VipReport;
 import org.pgwatchdog.daemon.wiring.AwsWiring;
 
 /// The watchers as the configuration asks for them, AWS being the stand-in.
@@ -92,6 +98,45 @@ class ReachabilityTest {
                             "allow ec2:DescribeAvailabilityZones in the IAM policy of this node's role");
             assertThat(watch.view().orElseThrow().name()).isEqualTo(ZONE);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "delegate_ip = ''               | false | no virtual IP",
+                "sr_check_user = nobody         | false | names no role",
+                "failover_on_backend_error = on | false | could detach a backend",
+                "vip_check_interval = 1h        | false | has not checked the virtual IP",
+                "vip_check_interval = 1h        | true  | not an address of this host"
+            })
+    void theServiceIsUnknownWhereNoLoginMayBeTried(String line, boolean held, String reason)
+            throws IOException {
+        WatchdogSettings settings =
+                settings(
+                        "delegate_ip = '127.0.0.100'",
+                        "sr_check_user = checker",
+                        "failover_on_backend_error = off",
+                        "bridge_mode = relay",
+                        line);
+        var vip =
+                new VipReport(
+                        "127.0.0.100",
+                        "command",
+                        held,
+                        Optional.empty(),
+                        Optional.empty(),
+                        ReachReport.NONE,
+                        List.of(),
+                        List.of(),
+                        Optional.empty());
+        var probe = new ClientProbe(new DatabaseDriver.Secrets(Optional.empty(), directory));
+
+        ClientService service =
+                probe.start(settings, Samples.snapshot(WatchdogState.STANDBY), vip).get();
+
+        assertThat(service.state()).isEqualTo(ClientService.State.UNKNOWN);
+        assertThat(service.detail()).contains(reason);
     }
 
     @Test

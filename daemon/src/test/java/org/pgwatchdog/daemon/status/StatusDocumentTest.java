@@ -390,6 +390,25 @@ class StatusDocumentTest {
     }
 
     @Test
+    void clientsAreNotServedWhileThePrimaryCannotWriteWal() {
+        Report primary =
+                Report.of(0, Report.State.PRIMARY)
+                        .with(new Trouble(Trouble.Code.WAL_STALLED, "it\n hangs", ""));
+        StatusDocument document =
+                document(
+                        Samples.snapshot(WatchdogState.LEADER),
+                        REACH,
+                        true,
+                        new ReplicationStatus(List.of(primary), Optional.empty()));
+
+        assertThat(document.toJson())
+                .contains("\"clients\":{\"state\":\"not-served\",\"detail\":\"it hangs\"");
+        assertThat(metrics(MetricsFormat.OPEN_METRICS, document))
+                .contains("\npgwatchdog_clients_served 0\n");
+        assertThat(metrics(MetricsFormat.OPEN_METRICS)).contains("\npgwatchdog_clients_served 1\n");
+    }
+
+    @Test
     void thereIsNoForecastWithoutManagedReplication() {
         assertThat(
                         json(document(Samples.snapshot(WatchdogState.LEADER)))
@@ -481,6 +500,7 @@ class StatusDocumentTest {
                                         NOW,
                                         List.of(new KnownProblem(11, "the check is on", "")))),
                         Optional.of(new Region("ap-northeast-1", "AWS_REGION"))),
+                ClientService.served("a primary answers").considering(replication),
                 new StatusDocument.Backends(
                         List.of(
                                 new PoolConfig.Backend("db", 5432),

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
@@ -32,6 +34,7 @@ import picocli.CommandLine.Option;
 final class StatusCommand extends DaemonCommand {
     private static final Duration LIMIT = Duration.ofSeconds(5);
     private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY = Duration.ofMillis(250);
     private static final String CLEAR_SCREEN = "\033[H\033[2J";
 
     @Option(names = "--json", description = "Print the status as one line of JSON.")
@@ -44,7 +47,7 @@ final class StatusCommand extends DaemonCommand {
     public Integer call() throws Exception {
 
         while (true) {
-            ControlAnswer answer = daemon.ask(new ControlRequest.Status(), LIMIT);
+            ControlAnswer answer = status();
             if (!answer.done()) {
                 return print(answer);
             }
@@ -59,6 +62,21 @@ final class StatusCommand extends DaemonCommand {
             }
             Thread.sleep(PAUSE);
         }
+    }
+
+    /// The daemon does not wait for a slow login through the virtual IP, but a person who asks once needs its result.
+    private ControlAnswer status() throws IOException, BadConfiguration {
+        var time = new TimeLimit(json || watch ? Duration.ZERO : LIMIT);
+        ControlAnswer answer;
+        do {
+            answer = daemon.ask(new ControlRequest.Status(), LIMIT);
+        } while (time.remaining().isPositive() && isPending(answer) && Waits.sleep(RETRY));
+        return answer;
+    }
+
+    private static boolean isPending(ControlAnswer answer) {
+        Status.Clients clients = answer.done() ? Status.of(answer.data()).clients() : null;
+        return clients != null && clients.pending();
     }
 
     private String text(Status status) throws IOException, BadConfiguration {

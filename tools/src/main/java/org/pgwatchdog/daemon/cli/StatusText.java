@@ -89,6 +89,7 @@ final class StatusText {
                     Tone.DOUBTFUL);
         }
         virtualIp();
+        clients();
         for (String problem : status.problems()) {
             line("problem", HistoryEntry.plain(problem), Tone.BAD);
         }
@@ -178,6 +179,16 @@ final class StatusText {
                         "not ready",
                         report.method() + since(report.since()) + ": " + text(problem),
                         Tone.BAD);
+            }
+        }
+    }
+
+    private void clients() {
+        if (status.clients() instanceof Status.Clients(String state, String detail, _)) {
+            switch (state) {
+                case "served" -> line("clients", "served: " + detail, Tone.GOOD);
+                case "not-served" -> line("clients", "NOT SERVED: " + detail, Tone.BAD);
+                default -> line("clients", "unknown: " + detail);
             }
         }
     }

@@ -19,6 +19,7 @@ public record Status(
         @Nullable Leader leader,
         Quorum quorum,
         Vip vip,
+        @Nullable Clients clients,
         @Nullable Zone zone,
         @Nullable Outside outside,
         boolean paused,
@@ -68,6 +69,12 @@ public record Status(
                         trouble.code().equals(warning.code())
                                 && trouble.cause().equals(warning.cause()));
     }
+
+    /// Whether clients are served through the virtual IP.
+    ///
+    /// @param state `served`, `not-served` or `unknown`
+    /// @param pending whether a newer check is still in progress
+    public record Clients(String state, String detail, boolean pending) {}
 
     public record Local(int id, String state, String role) {}
 
