@@ -106,7 +106,12 @@ public record ReplicationStatus(
     private static boolean hasOtherWal(Report standby, Report primary) {
         boolean keepsUp = standby.receiver().streams() && standby.timeline() == primary.timeline();
         return switch (standby.trouble().code()) {
-            case AHEAD_OF_PRIMARY, SECOND_PRIMARY, NEEDS_REWIND, REWIND_REFUSED, REWIND_FAILED ->
+            case AHEAD_OF_PRIMARY,
+                    HAS_LOST_COMMITS,
+                    SECOND_PRIMARY,
+                    NEEDS_REWIND,
+                    REWIND_REFUSED,
+                    REWIND_FAILED ->
                     true;
             default -> !keepsUp && !primary.hasAllOf(standby);
         };
