@@ -167,6 +167,9 @@ final class StatusQueries {
     private final ConfigurationCheck configuration;
     private final CommitSettings commits;
 
+    /// The start time and `synchronous_standby_names` with which the checkpointer of a standby was last seen waiting.
+    private volatile String checkpointerHasSeen = "";
+
     /// @param managedConninfo the `primary_conninfo` that pgwatchdog would give it, by the number of its source
     StatusQueries(ReplicationPlan plan, int backend, Sql sql, IntFunction<String> managedConninfo) {
         this.plan = plan;
@@ -259,7 +262,7 @@ final class StatusQueries {
         if (Column.DELAYED.isTrue(row)) {
             flags.add(Flag.DELAYED);
         }
-        if (Column.CHECKPOINTER_BUSY.isTrue(row)) {
+        if (mayCheckpointerLag(row)) {
             flags.add(Flag.CHECKPOINTER_BUSY);
         }
         if (primary
@@ -282,6 +285,14 @@ final class StatusQueries {
                 settings,
                 List.of(),
                 logicalSlots(Column.LOGICAL_SLOTS.of(row)));
+    }
+
+    /// A standby is often in a restartpoint when it is promoted. That is harmless if its setting has not changed.
+    private boolean mayCheckpointerLag(List<String> row) {
+        String current = Column.STARTED.of(row) + Column.SYNCHRONOUS_NAMES.of(row);
+        boolean lags = Column.CHECKPOINTER_BUSY.isTrue(row) && !current.equals(checkpointerHasSeen);
+        checkpointerHasSeen = lags ? "" : current;
+        return lags;
     }
 
     private static List<LogicalSlots.Slot> logicalSlots(String text) {
