@@ -98,7 +98,7 @@ final class Failover {
                 return done(primary);
             }
             boolean hopeless =
-                    (step instanceof Succession.Step.Attach && !mayAttach)
+                    (needsBackendChange(step) && !mayAttach)
                             || step.equals(new Succession.Step.Wait(MaintenanceMode.OBSTACLE));
             boolean late = !isOwed(step, taken) && Polling.since(start).compareTo(limit) > 0;
             if (hopeless || late || Thread.currentThread().isInterrupted()) {
@@ -109,6 +109,14 @@ final class Failover {
             take(step);
         }
         return Reply.failed(-1, "no standby was promoted: this node is not the leader");
+    }
+
+    /// Whether the failover can continue only after a backend has been attached or detached.
+    private boolean needsBackendChange(Succession.Step step) {
+        return step instanceof Succession.Step.Attach
+                || names.keySet().stream()
+                        .anyMatch(id ->
+                                Succession.awaitsDetachment(step, id) && !cluster.isHostAlive(id));
     }
 
     /// Whether a step is executed even after the time limit. A CutOff always is, because [Succession] counts it as

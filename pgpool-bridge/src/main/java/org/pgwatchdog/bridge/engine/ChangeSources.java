@@ -189,10 +189,12 @@ final class ChangeSources {
     }
 
     /// Whether the host of this quarantined standby has fallen silent only a moment ago. Then nobody votes on it, not even if
-    /// another node asks for votes: after a short cut it is to come back by itself. That does not apply once it has been promoted.
+    /// another node asks for votes: after a short cut it is to come back by itself. That does not apply once it has been promoted,
+    /// or while the cluster has no primary, because the failover may be waiting for the detachment of its first successor.
     private boolean mayComeBack(int backend) {
         MonotonicTime since = silentSince.get(backend);
         return since != null
+                && state.backends().primary() >= 0
                 && backend != state.backends().primary()
                 && !state.now().hasReached(since.plus(EngineLimits.SILENT_HOST_PATIENCE));
     }

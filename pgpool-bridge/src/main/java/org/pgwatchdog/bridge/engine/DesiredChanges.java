@@ -479,8 +479,24 @@ final class DesiredChanges {
             } else if (hindrance.isPresent() && !desired.isUnclear()) {
                 state.tell(NoticeLevel.WARN, "request abandoned: " + hindrance.get());
                 end(desired, false, hindrance.get());
+            } else if (hasLeftNoPrimary(desired)) {
+                end(
+                        desired,
+                        false,
+                        "backend "
+                                + desired.backend()
+                                + " was not promoted; the cluster is choosing another primary");
             }
         }
+    }
+
+    /// Whether a switchover has failed after the primary was shut down. If it were requested again, it would later
+    /// replace the primary that the cluster has chosen instead.
+    private boolean hasLeftNoPrimary(DesiredChange desired) {
+        return state.isReplicationManaged()
+                && desired.request().has(FailoverRequest.PROMOTE)
+                && desired.step() == DesiredChange.Step.DECIDED
+                && state.backends().primary() < 0;
     }
 
     /// Requests again what a previous leader was voting on or had decided, or what nobody could decide.

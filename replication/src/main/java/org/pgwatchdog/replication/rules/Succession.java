@@ -726,6 +726,15 @@ public final class Succession {
                 .map(Report::backend)
                 .filter(id -> id == promoted || (mayHavePromoted && id != wish.lost()))
                 .findFirst()
-                .map(id -> "backend " + id + " does not answer, and may have been promoted");
+                .map(Succession::mayHaveBeenPromoted);
+    }
+
+    private static String mayHaveBeenPromoted(int backend) {
+        return "backend " + backend + " does not answer, and may have been promoted";
+    }
+
+    /// Whether this step waits until the cluster has detached that backend.
+    public static boolean awaitsDetachment(Step step, int backend) {
+        return step.equals(new Step.Wait(mayHaveBeenPromoted(backend)));
     }
 }
