@@ -18,6 +18,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.command.Account;
 import org.pgwatchdog.session.testing.PostgresServer;
 
@@ -83,6 +85,41 @@ class PrimaryFenceScriptTest {
         beforeStart();
 
         assertThat(new DataDirectory(data).isMarkedStandby()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fast", "immediate"})
+    void anOlderCopyOfThePrimaryStartsAsAStandbyDespiteAPermitOrMaintenanceMode(String shutdown)
+            throws Exception {
+        try (SocketServers servers = new SocketServers()) {
+            String stop = "pg_ctl -D d0 -w -m " + shutdown + " stop";
+            servers.sh(stop + "; cp -a d0 d1; cp -a d0 d2");
+            servers.start(0);
+            String lsn =
+                    servers.sql(
+                            0,
+                            "CREATE TABLE t AS SELECT generate_series(1, 1000); SELECT pg_current_wal_flush_lsn() - '0/0'");
+            servers.sh(stop);
+            StandbyStart.setManaged(state, true);
+            Files.writeString(
+                    state.resolve("pgwatchdog-9000.record"),
+                    "pgwatchdog record 2\np=1-1.a=1-1.v=1.primary=0.tli=1.standbys=1.replaced=.detached=.count=1.forked=.wal=%s,1,%s,0\n"
+                            .formatted(servers.data(0).control().systemId(), lsn));
+            permit(Permit.ALWAYS);
+
+            assertThat(isHeldBackAtStart(servers.data(0))).isFalse();
+            assertThat(isHeldBackAtStart(servers.data(1))).isTrue();
+            new MaintenanceMarker(state).set(true);
+            assertThat(isHeldBackAtStart(servers.data(0))).isFalse();
+            assertThat(isHeldBackAtStart(servers.data(2))).isTrue();
+        }
+    }
+
+    private boolean isHeldBackAtStart(DataDirectory primary) throws Exception {
+        data = primary.path();
+        list.add(primary, ServerList.Last.PRIMARY);
+        beforeStart();
+        return primary.isHeldBack();
     }
 
     @Test

@@ -34,8 +34,10 @@ import org.pgwatchdog.bridge.conf.WitnessSettings;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.VoteRecord;
 import org.pgwatchdog.core.model.WitnessRecord;
+import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.RecordCopy;
+import org.pgwatchdog.replication.rules.WalBound;
 
 /// The record in a real directory, and in a bucket of the stand-in.
 class WitnessStoreTest {
@@ -150,6 +152,23 @@ class WitnessStoreTest {
                                                 new RecordCopy.Ballot(3, 0), ClusterRecord.NONE)))
                 .isEqualTo(proposal);
         assertThat(store(bucket).read().record()).isEqualTo(WitnessRecord.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void storeKeepsTheWalBoundUntilARecordOfFormat1ReplacesIt(boolean bucket) throws IOException {
+        ClusterRecord plain =
+                new ClusterRecord(999_999_999, 1, 9999, Set.of(0), Set.of(0), Set.of(0));
+        var bound = new WalBound("7724558080015687803", new WalPosition(9999, 1L << 55), 1L << 55);
+        RecordCopy whole =
+                RecordCopy.proposal(
+                        new RecordCopy.Ballot(999_999_998, Integer.MAX_VALUE),
+                        plain.with(bound, Set.of(0)));
+        RecordCopy later = RecordCopy.proposal(new RecordCopy.Ballot(999_999_999, 1), plain);
+
+        assertThat(store(bucket).exchange(whole)).isEqualTo(whole);
+        assertThat(store(bucket).exchange(RecordCopy.READ)).isEqualTo(whole);
+        assertThat(store(bucket).exchange(later)).isEqualTo(later);
     }
 
     @Test

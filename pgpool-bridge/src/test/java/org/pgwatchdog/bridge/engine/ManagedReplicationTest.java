@@ -1,5 +1,6 @@
 package org.pgwatchdog.bridge.engine;
 
+import org.pgwatchdog.core.model.FailoverResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.pgwatchdog.bridge.engine.EngineRun.detach;
 import static org.pgwatchdog.core.message.FailoverRequest.AUTOMATIC;
@@ -59,6 +60,19 @@ final class ManagedReplicationTest {
 
         assertThat(run.last(BridgeAction.Report.class).statuses())
                 .isEqualTo(Backends.book("duu", 1));
+    }
+
+    @Test
+    void switchoverThatLeavesNoPrimaryFailsAndIsNotRequestedAgain() {
+        run.send(new BridgeEvent.Ordered(1, detach(2, CONFIRMED | PROMOTE), "pcp"));
+        run.answer(FailoverResult.PROCEED);
+        run.run(detach(2, CONFIRMED | PROMOTE));
+        run.pass(EngineLimits.RELEASE_MAX);
+        endPreparation(false);
+        run.pass(EngineLimits.DONE_PATIENCE);
+
+        assertThat(run.last(BridgeAction.Answer.class).text()).contains("was not promoted");
+        assertThat(run.wanted()).hasSize(1);
     }
 
     @Test

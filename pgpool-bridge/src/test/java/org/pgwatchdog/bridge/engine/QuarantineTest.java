@@ -66,6 +66,18 @@ final class QuarantineTest {
     }
 
     @Test
+    void quarantinedStandbyIsVotedOnAtOnceWhileThereIsNoPrimary() {
+        run.follows("uuu", 0);
+        run.seen("aaa", 0);
+        run.send(new BridgeEvent.HostSilent(1));
+        run.bookHeard("duu", -1);
+
+        run.send(new BridgeEvent.HostSilent(1));
+
+        assertThat(run.wanted()).containsExactly(detach(1, FailoverRequest.UPDATE));
+    }
+
+    @Test
     void silentPrimaryIsLeftToTheHealthCheck() {
         run.follows("uuu", 0);
         run.seen("aaa", 0);
