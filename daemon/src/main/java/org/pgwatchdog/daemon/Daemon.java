@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.conf.Endpoint;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.DiskReserve;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.event.Event;
@@ -50,6 +51,9 @@ import org.pgwatchdog.daemon.reach.ClientProbe;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.reach.Suspects;
+import org.pgwatchdog.daemon.readiness.FailoverReadiness;
+import org.pgwatchdog.daemon.readiness.NodeCondition;
+import org.pgwatchdog.daemon.readiness.ReadinessOrders;
 import org.pgwatchdog.daemon.record.RecordMembers;
 import org.pgwatchdog.daemon.restart.RestartMark;
 import org.pgwatchdog.daemon.restart.RestartNote;
@@ -122,6 +126,7 @@ public final class Daemon {
     private final FencedDatabases databases;
     private final InterfaceMonitor interfaces;
     private final Watches watches;
+    private final FailoverReadiness readiness;
     private volatile WatchdogSettings settings;
     private volatile boolean stopWanted;
     private volatile Runnable stopListener = () -> {};
@@ -152,7 +157,8 @@ public final class Daemon {
         this.suspects = new Suspects(this::clusterNow, notices, escalation::warmUp);
         this.localKey = localKeyOf(options);
         this.orders = new KeyOrders(this::peerOrders, localKey);
-        this.records = new RecordMembers(settings, orders);
+        var questions = new ReadinessOrders(orders);
+        this.records = new RecordMembers(settings, questions);
         var commands = new OperatorCommands();
         ControlHandler controlHandler = new ControlHandler(commands);
         this.bridge =
@@ -187,6 +193,7 @@ public final class Daemon {
                         peerReports,
                         controlHandler::handOver,
                         notices);
+        this.readiness = readinessOf(options, questions);
         this.reports = reportsOf(options);
         this.listeners = listenersOf(controlHandler, lease);
         this.reload = new ConfigReload(options, notices, () -> this.settings, this::take);
@@ -211,6 +218,24 @@ public final class Daemon {
                 new HttpEndpoint(loops.operators(), pages.byPath(), pages.feeds()),
                 settings.control().httpListen(),
                 settings.control().leaderListen().map(at -> leaderPort(at, lease)),
+                notices);
+    }
+
+    private FailoverReadiness readinessOf(RunOptions options, ReadinessOrders questions) {
+        NodeCondition condition =
+                new NodeCondition(
+                        () -> !pools.said().orElse(true),
+                        watches.eligibility()::objection,
+                        watches.drift()::readiness,
+                        new DiskReserve(settings.control().stateDirectory())::problem,
+                        bridge::quarantined);
+        return new FailoverReadiness(
+                options,
+                () -> this.settings,
+                this::clusterNow,
+                condition,
+                bridge.replication(),
+                questions,
                 notices);
     }
 
@@ -347,6 +372,7 @@ public final class Daemon {
                             LifecheckStatus.STARTED,
                             "the life check runs"));
         }
+        readiness.start();
         orders.start();
         bridge.start();
         localKey.start();
@@ -568,6 +594,7 @@ public final class Daemon {
             }
             boolean released = escalation.close(FORCED_RELEASE_TIMEOUT);
             CloseAll.run(
+                    readiness::close,
                     watches::close,
                     localKey::close,
                     escalation.vip()::close,

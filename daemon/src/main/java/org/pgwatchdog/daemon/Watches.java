@@ -24,6 +24,7 @@ final class Watches implements AutoCloseable {
     private final DriftWatch drift;
     private final Reachability reachability;
     private final HostWatch host;
+    private final LeaderEligibility standingAside;
     private final PrimaryFollower primary;
     private final Supplier<WatchdogSettings> settings;
 
@@ -39,7 +40,7 @@ final class Watches implements AutoCloseable {
             BiFunction<Optional<NodeId>, String, CompletionStage<ControlAnswer>> handOver,
             NoticeLog notices) {
         this.settings = settings;
-        var standingAside = new LeaderEligibility(stack::offer);
+        standingAside = new LeaderEligibility(stack::offer);
         drift = new DriftWatch(new MonitoredVip(escalation, stack, settings), notices);
         reachability =
                 new Reachability(
@@ -89,6 +90,10 @@ final class Watches implements AutoCloseable {
         drift.pardon();
         host.watch(isHostWatched(next));
         primary.use(next);
+    }
+
+    LeaderEligibility eligibility() {
+        return standingAside;
     }
 
     DriftWatch drift() {

@@ -2,7 +2,9 @@ package org.pgwatchdog.replication;
 
 import java.math.BigInteger;
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,6 +22,28 @@ record AccessRule(String type, String databases, String users, String address, S
                                 + new BigInteger(1, InetAddress.ofLiteral(mask).getAddress())
                                         .bitCount();
         return new AccessRule(row.get(0), row.get(1), row.get(2), row.get(3) + prefix, row.get(5));
+    }
+
+    /// Reads a line of a file; empty unless it is a valid rule for TCP.
+    static Optional<AccessRule> parse(String line) {
+        List<String> fields =
+                new ArrayList<>(
+                        List.of(
+                                line.replaceAll("#.*|\"", "")
+                                        .replaceAll(",\\s+", ",")
+                                        .strip()
+                                        .split("\\s+", -1)));
+        if (fields.size() < 5 || !fields.getFirst().startsWith("host")) {
+            return Optional.empty();
+        }
+        if (!fields.get(4).matches(".*[.:].*")) {
+            fields.add(4, "");
+        }
+        try {
+            return fields.size() < 6 ? Optional.empty() : Optional.of(of(fields));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
     }
 
     /// The rule as a line of the file.

@@ -37,6 +37,11 @@ public interface Cluster {
         return Optional.empty();
     }
 
+    /// What the nodes find on their hosts; empty if no daemon collects that. Returns at once.
+    default Optional<EvidenceSource> evidence() {
+        return Optional.empty();
+    }
+
     /// Sends an order to the node that carries it out ([Order.Kind#isForLeader]).
     ///
     /// @return empty if there is no connection to such a node

@@ -88,6 +88,10 @@ final class Database implements AutoCloseable {
         return local;
     }
 
+    Sql sql() {
+        return sql;
+    }
+
     long freeBytes() {
         return examination.freeBytes();
     }

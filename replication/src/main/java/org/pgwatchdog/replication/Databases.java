@@ -195,7 +195,9 @@ final class Databases implements AutoCloseable {
         if (told != null) {
             notePrimary(told.report(), sent - TimeUnit.MILLISECONDS.toNanos(told.ageMillis()));
         }
-        return reply;
+        return cluster.evidence()
+                .map(source -> reply.with(source.last().mark(reply.report())))
+                .orElse(reply);
     }
 
     private Reply withPriority(Reply reply) {

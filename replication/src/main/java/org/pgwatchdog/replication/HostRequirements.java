@@ -156,6 +156,14 @@ final class HostRequirements {
     /// @param local a superuser's sessions with the server of this host
     List<Difference> missingSoftware(Source local, SettingComparison settings) throws IOException {
         List<Difference> found = new ArrayList<>(missingLibraries(local, settings));
+        found.addAll(missingExtensions(local, settings.primary().version()));
+        found.addAll(missingLocales(local, settings));
+        return found;
+    }
+
+    /// The extensions that this host lacks for this major version.
+    List<Difference> missingExtensions(Source local, int version) throws IOException {
+        List<Difference> found = new ArrayList<>();
         Set<String> available = names(local, "SELECT name, 1 FROM pg_available_extensions");
         extensions.forEach((name, database) -> {
             if (!available.contains(name)) {
@@ -163,11 +171,10 @@ final class HostRequirements {
                         Difference.warning(
                                 "the extension %s of the database %s is not installed on this host, so queries that use it would fail here"
                                         .formatted(name, database),
-                                "install the package that provides it for PostgreSQL "
-                                        + settings.primary().version()));
+                                "install the package that provides it for PostgreSQL " + version));
             }
         });
-        found.addAll(missingLocales(local, settings));
+
         return found;
     }
 

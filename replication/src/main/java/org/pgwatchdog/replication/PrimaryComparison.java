@@ -141,7 +141,7 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
     /// Extensions and collations belong to a database, so each database needs a login.
     ///
     /// @return a note if some databases were not read
-    private static Optional<Difference> readDatabases(
+    static Optional<Difference> readDatabases(
             ReplicationPlan plan, Member primary, HostRequirements requirements, TimeLimit time) {
         List<String> unread = new ArrayList<>();
         String reason = "";
@@ -173,7 +173,7 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
                         "list their extensions with \\dx in psql, and make sure that this host has them"));
     }
 
-    private static Set<InetAddress> addresses(ReplicationPlan plan) {
+    static Set<InetAddress> addresses(ReplicationPlan plan) {
         Set<InetAddress> addresses = new HashSet<>();
         for (Member member : plan.members()) {
             try {
@@ -185,7 +185,7 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
         return addresses;
     }
 
-    private static Sql session(ReplicationPlan plan, Member member, String database) {
+    static Sql session(ReplicationPlan plan, Member member, String database) {
         LoginTarget login =
                 new LoginTarget(
                         member.host(),
@@ -197,7 +197,7 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
         return new Sql(() -> List.of(login), true);
     }
 
-    private static Source source(Sql sql) {
+    static Source source(Sql sql) {
         return query -> {
             try {
                 return sql.ask(query);

@@ -16,6 +16,7 @@ import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Evidence;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.LogicalSlots;
@@ -294,7 +295,7 @@ public final class Replication implements AutoCloseable {
     private void rehearseOnce() {
         if (!rehearsed && cluster.view().primary() >= 0) {
             rehearsed = true;
-            Forecast _ = forecast(reports());
+            Forecast _ = databases.forecast(reports(), true);
         }
     }
 
@@ -417,7 +418,16 @@ public final class Replication implements AutoCloseable {
     ///
     /// @param reports the result of [#reports]
     public Forecast forecast(List<Report> reports) {
-        return databases.forecast(reports, true);
+        Evidence evidence = cluster.evidence().map(EvidenceSource::recent).orElse(null);
+        return evidence == null
+                ? databases.forecast(reports, true)
+                : evidence.applyTo(
+                        databases.forecast(reports.stream().map(evidence::mark).toList(), true));
+    }
+
+    /// Creates the readiness checks for the servers of this host.
+    public List<ServerReadiness> readiness() {
+        return databases.local().stream().map(one -> new ServerReadiness(plan, one)).toList();
     }
 
     /// A recent report of each database, for a status. Waits half a second at most.

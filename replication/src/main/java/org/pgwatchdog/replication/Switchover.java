@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Evidence;
 import org.pgwatchdog.replication.rules.Fitness;
 import org.pgwatchdog.replication.rules.LogicalSlots;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
@@ -47,9 +48,14 @@ record Switchover(Databases databases, Cluster cluster) {
             throw StepFailure.of(
                     "backend " + old + " cannot be restarted as a standby: " + broken.get());
         }
-        int successor = successor(view, primary, reports.values(), wanted);
-        // Clients would wait for it during the shutdown.
-        Reply _ = databases.send(Order.of(Order.Kind.CHECKPOINT, old)).orThrow();
+        // A host that shuts down cannot wait, and a refusal would only turn this into a failover.
+        Evidence evidence =
+                cluster.evidence()
+                        .map(source -> oldReturns ? source.fresh() : source.last())
+                        .orElse(Evidence.NONE);
+        int successor =
+                choose(candidates(view, primary, reports.values(), wanted), evidence, oldReturns);
+        checkpoint(primary, evidence);
         Optional<String> refusal = cluster.switchOver(successor);
         if (refusal.isPresent()) {
             throw StepFailure.of(refusal.get());
@@ -58,6 +64,10 @@ record Switchover(Databases databases, Cluster cluster) {
             throw StepFailure.of(
                     "backend " + successor + " has not become the primary; see pgwatchdog events");
         }
+        return done(old, successor, oldReturns);
+    }
+
+    private Reply done(int old, int successor, boolean oldReturns) {
         if (!oldReturns) {
             return Reply.done(successor, "backend " + successor + " is the primary now");
         }
@@ -78,7 +88,35 @@ record Switchover(Databases databases, Cluster cluster) {
                                 : " does not follow it yet; see pgwatchdog status"));
     }
 
-    private int successor(ClusterView view, Report primary, Collection<Report> reports, int wanted)
+    /// Shortens the shutdown checkpoint, for which clients wait. On a full disk, a checkpoint crashes the server. That does no
+    /// harm during the shutdown, when the sessions have ended and the standbys have received their WAL.
+    private void checkpoint(Report primary, Evidence evidence) throws StepFailure {
+        if (primary.trouble().code() != Trouble.Code.DISK_FULL
+                && !evidence.hasFullDisk(primary.backend())) {
+            Reply _ = databases.send(Order.of(Order.Kind.CHECKPOINT, primary.backend())).orThrow();
+        }
+    }
+
+    private static int choose(List<Integer> candidates, Evidence evidence, boolean mayRefuse)
+            throws StepFailure {
+        int best =
+                candidates.stream()
+                        .filter(id -> evidence.objectionToSwitchover(id).isEmpty())
+                        .findFirst()
+                        .orElse(candidates.getFirst());
+        Trouble objection = evidence.objectionToSwitchover(best).orElse(Trouble.NONE);
+        if (mayRefuse && !objection.isNone()) {
+            throw new StepFailure(
+                    objection.code(),
+                    "a switchover to backend " + best + " is not safe: " + objection.cause(),
+                    objection.remedy());
+        }
+        return best;
+    }
+
+    /// The standbys that could be promoted quickly, the best first; at least one.
+    private List<Integer> candidates(
+            ClusterView view, Report primary, Collection<Report> reports, int wanted)
             throws StepFailure {
         List<Report> streaming =
                 reports.stream()
@@ -101,10 +139,13 @@ record Switchover(Databases databases, Cluster cluster) {
                             + (Upkeep.LAG_MAX >> 20)
                             + " MB behind; see pgwatchdog status");
         }
-        for (Report one : streaming) {
-            if (objection(one, primary).isEmpty()) {
-                return one.backend();
-            }
+        List<Integer> fit =
+                streaming.stream()
+                        .filter(one -> objection(one, primary).isEmpty())
+                        .map(Report::backend)
+                        .toList();
+        if (!fit.isEmpty()) {
+            return fit;
         }
         Report best = streaming.getFirst();
         throw StepFailure.of(

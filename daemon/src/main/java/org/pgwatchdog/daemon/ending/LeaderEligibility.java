@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.ending;
 
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.pgwatchdog.core.event.Event;
 
@@ -23,6 +24,16 @@ public final class LeaderEligibility {
             return aside || core.test(event);
         }
         return core.test(event);
+    }
+
+    /// Why this node must not lead; empty if it may.
+    public synchronized Optional<String> objection() {
+        if (aside) {
+            return Optional.of("its host is about to be stopped");
+        }
+        return reached
+                ? Optional.empty()
+                : Optional.of("it cannot reach the hosts outside the cluster");
     }
 
     /// Makes the node stand aside, or lets it lead again.

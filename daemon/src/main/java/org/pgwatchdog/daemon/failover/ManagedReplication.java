@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.access.ClientHold;
@@ -18,10 +19,13 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.record.RecordMembers;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.EvidenceSource;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Replication;
 import org.pgwatchdog.replication.ReplicationPlan;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.ServerReadiness;
+import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
 
 /// Replication on a running node with `manage_replication = on`. Thread-safe.
@@ -101,6 +105,26 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
                 : replication.answer(order);
     }
 
+    /// Bases the prediction and the choice of a successor on this evidence.
+    public void useEvidence(EvidenceSource source) {
+        cluster.useEvidence(source);
+    }
+
+    /// Creates the readiness checks for the servers of this host.
+    public List<ServerReadiness> servers() {
+        return replication.readiness();
+    }
+
+    /// What the cluster has decided about the backends.
+    public ClusterView view() {
+        return cluster.view();
+    }
+
+    /// The nodes on the host of this backend.
+    public Set<NodeId> nodesBeside(int backend) {
+        return cluster.nodesBeside(backend);
+    }
+
     public Maintenance maintenance() {
         return cluster.maintenance();
     }
@@ -141,7 +165,7 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
                 .orElseGet(() -> maintenance().setEverywhere(begins, order.forced()));
     }
 
-    /// The databases for a status. Blocks for half a second at most, and for another second if there is no primary.
+    /// The databases for a status. Blocks for a second and a half at most.
     public ReplicationStatus status() {
         List<Report> reports = replication.reports();
         var advice =

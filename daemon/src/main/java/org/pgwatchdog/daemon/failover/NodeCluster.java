@@ -35,6 +35,7 @@ import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.placement.BackendHosts;
 import org.pgwatchdog.database.MaintenanceMarker;
 import org.pgwatchdog.replication.Cluster;
+import org.pgwatchdog.replication.EvidenceSource;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.PromotionEvent;
 import org.pgwatchdog.replication.RecordMember;
@@ -65,6 +66,8 @@ final class NodeCluster implements Cluster {
     private final ClusterObstacles obstacles;
     private final Maintenance maintenance;
     private final Map<Integer, Beside> beside = new ConcurrentHashMap<>();
+
+    private volatile Optional<EvidenceSource> evidence = Optional.empty();
 
     private record Beside(Set<NodeId> nodes, long at) {}
 
@@ -161,6 +164,15 @@ final class NodeCluster implements Cluster {
     public Optional<String> failoverObstacle(int primary, boolean hostLost) {
         Set<NodeId> lost = hostLost ? nodesBeside(primary) : Set.of();
         return snapshot().flatMap(now -> obstacles.find(now, primary, lost));
+    }
+
+    void useEvidence(EvidenceSource source) {
+        evidence = Optional.of(source);
+    }
+
+    @Override
+    public Optional<EvidenceSource> evidence() {
+        return evidence;
     }
 
     /// The nodes on the host of this backend. Only the first call waits for a name server.

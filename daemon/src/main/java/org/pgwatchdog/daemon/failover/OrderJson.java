@@ -67,7 +67,15 @@ public final class OrderJson {
         return JsonParser.parseString(new String(bytes, StandardCharsets.UTF_8));
     }
 
-    private static <T> T read(JsonElement json, Class<T> type) {
+    /// Writes another message that contains values of the module `replication`.
+    public static String text(Record message) {
+        return GSON.toJson(message);
+    }
+
+    /// Reads a message of this type.
+    ///
+    /// @throws IllegalArgumentException if it is none
+    public static <T> T read(JsonElement json, Class<T> type) {
         try {
             return Objects.requireNonNull(GSON.fromJson(json, type));
         } catch (RuntimeException wrong) { // Gson wraps what a record's constructor throws.

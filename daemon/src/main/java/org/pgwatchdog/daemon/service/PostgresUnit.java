@@ -116,10 +116,14 @@ public final class PostgresUnit {
     }
 
     private Optional<String> read(String file) {
-        if (!Files.isRegularFile(root.resolve(file))) {
+        return read(root.resolve(file));
+    }
+
+    static Optional<String> read(Path file) {
+        if (!Files.isRegularFile(file)) {
             return Optional.empty();
         }
-        try (InputStream in = Files.newInputStream(root.resolve(file))) {
+        try (InputStream in = Files.newInputStream(file)) {
             return Optional.of(new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.UTF_8));
         } catch (IOException _) {
             return Optional.empty();

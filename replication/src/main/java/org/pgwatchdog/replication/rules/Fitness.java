@@ -72,6 +72,12 @@ public final class Fitness {
         return report.with(never ? details.with(Flag.NEVER_PROMOTED) : details);
     }
 
+    /// Whether nothing shows that applications would fail after the promotion of this standby. A failover prefers such a
+    /// standby, but does not wait for one.
+    public static boolean servesApplications(Report standby) {
+        return !standby.has(Flag.NOT_READY);
+    }
+
     /// Whether this standby can be expected to finish replaying its WAL quickly.
     public static boolean replaysPromptly(Report standby) {
         return !standby.has(Flag.REPLAY_PAUSED)

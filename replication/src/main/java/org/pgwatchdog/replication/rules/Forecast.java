@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication.rules;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /// What an automatic failover would do if the primary's host were lost now.
 ///
@@ -40,6 +41,16 @@ public record Forecast(
     /// Whether a standby would be promoted and could then commit.
     public boolean isReady() {
         return obstacle.isEmpty();
+    }
+
+    /// The same forecast with a step that could not be checked.
+    Forecast undecided(String reason) {
+        return new Forecast(primary, successor, lossBytes, synchronous, reason, warnings, true);
+    }
+
+    Forecast with(List<Warning> more) {
+        List<Warning> all = Stream.concat(warnings.stream(), more.stream()).toList();
+        return new Forecast(primary, successor, lossBytes, synchronous, obstacle, all, unchecked);
     }
 
     /// The same forecast with an obstacle that lies outside the databases.

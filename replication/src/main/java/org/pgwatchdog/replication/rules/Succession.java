@@ -600,6 +600,7 @@ public final class Succession {
                                         .thenComparing(one -> one.backend() == promoted)
                                         .thenComparing(one -> !one.has(Flag.RELOAD_FAILS))
                                         .thenComparing(one -> one.backend() == wish.preferred())
+                                        .thenComparing(Fitness::servesApplications)
                                         .thenComparingInt(one -> limits.rankOf(one.backend()))
                                         .thenComparingInt(one ->
                                                 -LogicalSlots.missingOn(one, wish.lastPrimary())

@@ -1,0 +1,117 @@
+package org.pgwatchdog.daemon.readiness;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.service.BootUnits;
+import org.pgwatchdog.daemon.service.PostgresUnit;
+import org.pgwatchdog.daemon.status.ReadinessReport;
+import org.pgwatchdog.daemon.wiring.LifecheckWiring;
+import org.pgwatchdog.lifecheck.detect.ProcessSight;
+import org.pgwatchdog.lifecheck.probe.LocalPgpoolProbe;
+import org.pgwatchdog.replication.rules.HostFinding;
+import org.pgwatchdog.replication.rules.HostFinding.Step;
+import org.pgwatchdog.replication.rules.Trouble.Code;
+
+/// What the running node knows about itself without a login. Thread-safe.
+///
+/// @param poolDown whether the life check has found the local Pgpool-II stopped
+/// @param ineligible the other reason for which this node must not lead
+/// @param address whether each method could assign the virtual IP
+/// @param unwritable why the votes and the cluster record could not be stored
+/// @param quarantined the backends that only this node cannot reach
+public record NodeCondition(
+        BooleanSupplier poolDown,
+        Supplier<Optional<String>> ineligible,
+        Supplier<List<ReadinessReport>> address,
+        Supplier<Optional<String>> unwritable,
+        Supplier<List<Integer>> quarantined) {
+    private static final Path ROOT = Path.of("/");
+
+    /// What keeps this node from leading, from voting, or from returning after a power failure.
+    ///
+    /// @param backends the servers of this host
+    List<HostFinding> findings(WatchdogSettings settings, Set<Integer> backends) {
+        String node = "node " + settings.cluster().localId();
+        List<HostFinding> found = new ArrayList<>();
+        if (settings.cluster().mayLead()) {
+            if (poolDown.getAsBoolean()) {
+                found.add(cannotLead("Pgpool-II does not run on " + node, "start it"));
+            }
+            String doctor = "run pgwatchdog doctor on its host";
+            ineligible
+                    .get()
+                    .ifPresent(why ->
+                            found.add(cannotLead(node + " must not lead, because " + why, doctor)));
+            address.get().stream()
+                    .flatMap(method -> method.problems().stream())
+                    .findFirst()
+                    .ifPresent(problem ->
+                            found.add(
+                                    cannotLead(
+                                            node
+                                                    + " could not assign the virtual IP: "
+                                                    + problem.text(),
+                                            doctor)));
+        }
+        unwritable
+                .get()
+                .ifPresent(why ->
+                        found.add(
+                                HostFinding.fails(
+                                        Step.STORE,
+                                        HostFinding.ANY,
+                                        Code.CANNOT_STORE,
+                                        node + " cannot write to its state_dir: " + why,
+                                        "free some space on that disk, and make sure that it is writable")));
+        List<String> units = units(settings, backends);
+        if (!units.isEmpty()) {
+            BootUnits boot = new BootUnits(ROOT);
+            for (String unit : units) {
+                boot.remedy(unit)
+                        .ifPresent(command ->
+                                found.add(
+                                        HostFinding.fails(
+                                                Step.BOOT,
+                                                HostFinding.ANY,
+                                                Code.NOT_ENABLED,
+                                                unit
+                                                        + " would not start after a power failure of "
+                                                        + node,
+                                                "on its host, run: " + command)));
+            }
+        }
+        return found;
+    }
+
+    /// None unless systemd runs pgwatchdog, because something else then starts the services, such as a container engine.
+    private static List<String> units(WatchdogSettings settings, Set<Integer> backends) {
+        Optional<String> own =
+                BootUnits.ofProcess(ROOT, ProcessHandle.current().pid())
+                        .filter(unit -> unit.startsWith("pgwatchdog"));
+        if (own.isEmpty()) {
+            return List.of();
+        }
+        List<String> units = new ArrayList<>(List.of(own.get()));
+        if (new LocalPgpoolProbe(LifecheckWiring.localOf(settings)).process()
+                instanceof ProcessSight.Running(long pid)) {
+            BootUnits.ofProcess(ROOT, pid)
+                    .filter(unit -> unit.contains("pgpool"))
+                    .ifPresent(units::add);
+        }
+        settings.bridge().backends().stream()
+                .filter(one -> backends.contains(one.id()))
+                .forEach(one ->
+                        PostgresUnit.of(ROOT, Path.of(one.dataDirectory())).ifPresent(units::add));
+        return units;
+    }
+
+    private static HostFinding cannotLead(String cause, String remedy) {
+        return HostFinding.fails(Step.LEAD, HostFinding.ANY, Code.CANNOT_LEAD, cause, remedy);
+    }
+}

@@ -1,0 +1,387 @@
+package org.pgwatchdog.replication;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.replication.ServerProfile.Source;
+import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.HostFinding;
+import org.pgwatchdog.replication.rules.HostFinding.Result;
+import org.pgwatchdog.replication.rules.HostFinding.Step;
+import org.pgwatchdog.replication.rules.Slots;
+import org.pgwatchdog.replication.rules.Trouble.Code;
+import org.pgwatchdog.session.SessionException;
+
+/// Checks whether a PostgreSQL server of this host could become the primary, and whether it could follow each of the others.
+/// Changes nothing. Blocks, with a limit. [#check] must not be called by two threads at once.
+public final class ServerReadiness {
+    private static final String PROBE_NAME = "pgwatchdog_readiness";
+
+    /// The comparison logs in to every database of the primary, so its result is used for this long unless something changes.
+    private static final Duration COMPARISON_AGE = Duration.ofMinutes(10);
+
+    /// With less free space, a volume counts as full.
+    private static final long FREE_MIN = 1 << 20;
+
+    /// The messages of `psql` that do not show whether the server would accept the login.
+    private static final Pattern NO_VERDICT =
+            Pattern.compile("timeout expired|did not finish|cancelled|the database system is");
+
+    /// The files are read, because a session can have its own value, and a promotion is preceded by a reload.
+    private static final String FILES =
+            """
+            SELECT coalesce((SELECT CASE WHEN setting ~* '^(on|t|y|1)' THEN sourcefile || ':' || sourceline END FROM pg_file_settings
+                WHERE lower(name) = 'default_transaction_read_only' AND error IS NULL ORDER BY seqno DESC LIMIT 1), '-'),
+              coalesce((SELECT min(line_number) FROM pg_hba_file_rules WHERE error IS NOT NULL), 0)\
+            """;
+
+    private final ReplicationPlan plan;
+    private final Database database;
+    private final LocalServer server;
+    private final Source session;
+    private final int backend;
+    private final AtomicLong lastReload = new AtomicLong();
+    private volatile boolean superuser;
+    private List<HostFinding> differences = List.of();
+    private TimeLimit compared = new TimeLimit(Duration.ZERO);
+
+    /// How Pgpool-II connects to the servers.
+    ///
+    /// @param checkRoles `sr_check_user` and `health_check_user`
+    /// @param addresses those of the nodes that would remain after the loss of the primary's host
+    /// @param tls whether it uses TLS if the server offers it
+    /// @param verifies whether it verifies the server's certificate
+    public record Clients(
+            List<String> checkRoles, List<InetAddress> addresses, boolean tls, boolean verifies) {}
+
+    ServerReadiness(ReplicationPlan plan, Database database) {
+        this.plan = plan;
+        this.database = database;
+        this.server = database.local().orElseThrow();
+        this.session = PrimaryComparison.source(database.sql());
+        this.backend = database.member().backend();
+    }
+
+    public int backend() {
+        return backend;
+    }
+
+    /// A text that changes when the checks of any host may have a different result. It costs one query in an open session.
+    public String fingerprint(List<String> checkRoles) {
+        try {
+            List<String> state = state(checkRoles);
+            long renewed = state.get(2).isEmpty() ? 0 : certificate(state).toFile().lastModified();
+            // A new session has the time of the postmaster, which reloads before its children.
+            long reloaded = lastReload.accumulateAndGet(Long.parseLong(state.getLast()), Math::max);
+            return List.of(
+                            state.subList(2, state.size() - 1),
+                            reloaded,
+                            capacity(state),
+                            volumes(),
+                            renewed)
+                    .toString();
+        } catch (IOException _) {
+            return "no answer";
+        }
+    }
+
+    /// Runs the checks.
+    ///
+    /// @param changed false if the fingerprints of all hosts are the same as at the previous call
+    public List<HostFinding> check(ClusterView view, Clients clients, boolean changed) {
+        List<Integer> successors =
+                view.attached().stream()
+                        .filter(id -> id != backend && id != view.primary())
+                        .sorted()
+                        .toList();
+        List<HostFinding> found = new ArrayList<>();
+        Task.each("readiness-login", successors, successors.size(), this::follow)
+                .forEach(one -> one.ifPresent(found::add));
+        try {
+            found.addAll(volumes());
+            List<String> state = state(clients.checkRoles());
+            certificateExpiry(state, clients).ifPresent(found::add);
+            if (backend == view.primary()) {
+                differences = List.of();
+                found.addAll(roleExpiry(clients.checkRoles()));
+            } else {
+                found.addAll(capacity(state));
+                found.addAll(files(plan.member(view.primary())));
+                compare(plan.member(view.primary()), clients, changed);
+            }
+        } catch (IOException | StepFailure e) {
+            found.add(
+                    HostFinding.unchecked(
+                            Step.PROMOTE,
+                            backend,
+                            "backend "
+                                    + backend
+                                    + " could not be checked or compared with the primary: "
+                                    + e.getMessage()));
+        }
+        // If the primary has just failed, the choice of its successor needs the last comparison.
+        found.addAll(differences);
+        return found;
+    }
+
+    private void compare(ReplicationPlan.Member primary, Clients clients, boolean changed)
+            throws IOException {
+        if (changed
+                || compared.spent()
+                || differences.stream().anyMatch(one -> one.result() != Result.WARNS)) {
+            compared = new TimeLimit(Duration.ZERO);
+            differences =
+                    new SuccessorComparison(plan, backend, session, owner(), clients)
+                            .with(primary, server.data().path());
+            compared = new TimeLimit(COMPARISON_AGE);
+        }
+    }
+
+    /// Uses `psql` only if the open session lacks the privileges, or for a script, of which it would return the first result.
+    private Source owner() {
+        return query ->
+                superuser && !query.contains(";")
+                        ? session.ask(query)
+                        : server.askAsOwner("SET search_path = pg_catalog;\n" + query);
+    }
+
+    private List<String> state(List<String> checkRoles) throws IOException {
+        boolean privileged = superuser;
+
+        List<String> state;
+        try {
+            state = session.row(10, stateQuery(checkRoles, privileged));
+        } catch (IOException e) {
+            superuser = false;
+            throw e;
+        }
+        superuser = state.get(3).equals("on");
+        return superuser && !privileged ? state(checkRoles) : state;
+    }
+
+    /// A changed row has a new `xmin`. Only a superuser can read that of a role, which also shows a change of the password.
+    private String stateQuery(List<String> checkRoles, boolean privileged) {
+        return """
+        SELECT current_setting('max_wal_senders')::int - (SELECT count(*) FROM pg_stat_activity
+            WHERE backend_type = 'walsender' AND application_name NOT IN ('', %s)),
+          current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots WHERE slot_name NOT IN (%s)),
+          CASE WHEN current_setting('ssl')::bool THEN current_setting('ssl_cert_file') END,
+          current_setting('is_superuser'), pg_postmaster_start_time(), pg_is_in_recovery(),
+          (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend')
+            >= current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int,
+          (SELECT string_agg(concat(%s, rolvaliduntil < now()), ',' ORDER BY oid) FROM %s r WHERE rolname IN (%s)),
+          (SELECT sum(xmin::text::bigint) FROM (SELECT xmin FROM pg_database UNION ALL SELECT xmin FROM pg_db_role_setting
+            UNION ALL SELECT xmin FROM pg_tablespace UNION ALL SELECT xmin FROM pg_auth_members
+            UNION ALL SELECT xmin FROM pg_proc WHERE proname = 'pg_is_in_recovery') catalogs),
+          (extract(epoch FROM pg_conf_load_time()) * 1000)::bigint\
+        """
+                .formatted(
+                        literals(
+                                Stream.concat(
+                                        Stream.of(PROBE_NAME), plan.names().values().stream())),
+                        literals(plan.backends().stream().map(Slots::of)),
+                        privileged ? "xmin" : "r",
+                        privileged ? "pg_authid" : "pg_roles",
+                        roles(checkRoles));
+    }
+
+    private String roles(List<String> checkRoles) {
+        return literals(Stream.concat(Stream.of(plan.user()), checkRoles.stream()));
+    }
+
+    private static String literals(Stream<String> texts) {
+        return texts.map(Sql::literal).collect(Collectors.joining(", "));
+    }
+
+    /// Logs in as the WAL receiver would, but under a name that cannot be taken for a synchronous standby.
+    private Optional<HostFinding> follow(int successor) {
+        try {
+            Upstream real = database.upstream(successor, "");
+            server.tryLogin(
+                    new Upstream(
+                            real.conninfo() + " application_name=" + PROBE_NAME,
+                            "",
+                            real.password()),
+                    server.data().version());
+            return Optional.empty();
+        } catch (IOException | StepFailure e) {
+            String cause =
+                    "backend %d cannot log in to backend %d for replication: %s"
+                            .formatted(
+                                    backend,
+                                    successor,
+                                    String.valueOf(e.getMessage())
+                                            .replaceFirst("^psql failed: ", ""));
+            return Optional.of(
+                    NO_VERDICT.matcher(cause).find()
+                            ? HostFinding.unchecked(Step.FOLLOW, successor, cause)
+                            : HostFinding.fails(
+                                    Step.FOLLOW,
+                                    successor,
+                                    Code.LOGIN_REFUSED,
+                                    cause,
+                                    "check pg_hba.conf of backend %d, and the password, VALID UNTIL and attributes of the role %s"
+                                            .formatted(successor, plan.user())));
+        }
+    }
+
+    private List<HostFinding> capacity(List<String> state) {
+        List<String> parameters = List.of("max_wal_senders", "max_replication_slots");
+        int needed = plan.members().size() - 1;
+        return IntStream.range(0, parameters.size())
+                .filter(column -> Integer.parseInt(state.get(column)) < needed)
+                .mapToObj(column ->
+                        HostFinding.fails(
+                                Step.PROMOTE,
+                                backend,
+                                Code.CANNOT_SERVE,
+                                "%s of backend %d leaves room for %s of its %d future standbys"
+                                        .formatted(
+                                                parameters.get(column),
+                                                backend,
+                                                state.get(column),
+                                                needed),
+                                "remove other users of replication from it, or raise the parameter on all hosts"))
+                .toList();
+    }
+
+    private List<HostFinding> volumes() throws IOException {
+        Path data = server.data().path();
+        List<Path> directories = new ArrayList<>(List.of(data, data.resolve("pg_wal")));
+        try (Stream<Path> links = Files.list(data.resolve("pg_tblspc"))) {
+            links.sorted().forEach(directories::add);
+        }
+        for (Path directory : directories) {
+            String subject = "the directory " + directory + " of backend " + backend;
+            if (!Files.isWritable(directory)) {
+                return List.of(
+                        HostFinding.fails(
+                                Step.PROMOTE,
+                                backend,
+                                Code.DISK_BROKEN,
+                                subject + " is not writable",
+                                "check its volume and its owner"));
+            }
+            if (directory.toFile().getUsableSpace() < FREE_MIN) {
+                return List.of(
+                        HostFinding.fails(
+                                Step.PROMOTE,
+                                backend,
+                                Code.DISK_FULL,
+                                subject + " is on a full disk",
+                                "free some disk space, but do not remove files from pg_wal"));
+            }
+        }
+        return List.of();
+    }
+
+    /// If the primary has the same default, applications already override it.
+    private boolean isReadOnlyByDefault(ReplicationPlan.Member primary) {
+        try (Sql remote = PrimaryComparison.session(plan, primary, ReplicationPlan.DATABASE)) {
+            return remote.ask(
+                            "SELECT reset_val FROM pg_settings WHERE name = 'default_transaction_read_only'")
+                    .contains(List.of("on"));
+        } catch (SessionException _) {
+            return false; // The comparison reports the failed login.
+        }
+    }
+
+    private List<HostFinding> files(ReplicationPlan.Member primary) throws IOException {
+        List<String> row = owner().row(2, FILES);
+        List<HostFinding> found = new ArrayList<>();
+        if (!row.getFirst().equals("-") && !isReadOnlyByDefault(primary)) {
+            found.add(
+                    HostFinding.fails(
+                            Step.PROMOTE,
+                            backend,
+                            Code.CANNOT_SERVE,
+                            "backend %d would refuse writes, because default_transaction_read_only is on at %s"
+                                    .formatted(backend, row.getFirst()),
+                            "remove the setting, and reload PostgreSQL"));
+        }
+        if (!row.getLast().equals("0")) {
+            found.add(
+                    HostFinding.warns(
+                            Step.BOOT,
+                            backend,
+                            Code.CONFIGURATION_ERROR,
+                            "pg_hba.conf of backend %d has an error in line %s, so PostgreSQL may not start again"
+                                    .formatted(backend, row.getLast()),
+                            "see the view pg_hba_file_rules, correct the file, and reload PostgreSQL"));
+        }
+        return found;
+    }
+
+    private Path certificate(List<String> state) {
+        return server.data().path().resolve(state.get(2));
+    }
+
+    /// Applications never see this certificate, and the replication login shows whether the standbys accept it.
+    private Optional<HostFinding> certificateExpiry(List<String> state, Clients clients) {
+        if (state.get(2).isEmpty()) {
+            return Optional.empty();
+        }
+        Path file = certificate(state);
+        String remedy = "replace " + file + ", and reload PostgreSQL";
+        try {
+            return Expiry.ofChain(
+                            Expiry.certificatesIn(file),
+                            Instant.now(),
+                            "backend " + backend,
+                            remedy)
+                    .map(one ->
+                            new HostFinding(
+                                    Step.ADMIT,
+                                    clients.verifies() ? one.result() : Result.WARNS,
+                                    backend,
+                                    one.trouble()));
+        } catch (IOException e) {
+            return Optional.of(
+                    HostFinding.warns(
+                            Step.BOOT,
+                            backend,
+                            Code.CONFIGURATION_ERROR,
+                            "backend " + backend + " may not start again: " + e.getMessage(),
+                            remedy));
+        }
+    }
+
+    /// These are only warnings, because `VALID UNTIL` applies to passwords alone. The logins show whether it matters.
+    private List<HostFinding> roleExpiry(List<String> checkRoles) throws IOException {
+        String query =
+                "SELECT quote_ident(rolname), extract(epoch FROM rolvaliduntil)::bigint FROM pg_roles"
+                        + " WHERE isfinite(rolvaliduntil) AND rolname IN ("
+                        + roles(checkRoles)
+                        + ") ORDER BY 1";
+        List<HostFinding> found = new ArrayList<>();
+        for (List<String> row : session.rows(2, query)) {
+            Expiry.describe(Instant.ofEpochSecond(Long.parseLong(row.getLast())), Instant.now())
+                    .map(words ->
+                            HostFinding.warns(
+                                    Step.FOLLOW,
+                                    backend,
+                                    Code.ROLE_EXPIRY,
+                                    "the password of the role " + row.getFirst() + " " + words,
+                                    "on the primary, run ALTER ROLE "
+                                            + row.getFirst()
+                                            + " VALID UNTIL with a later date"))
+                    .ifPresent(found::add);
+        }
+        return found;
+    }
+}
