@@ -163,7 +163,7 @@ public final class Rehearsal {
                         .filter(one -> canFollow(one, successor))
                         .filter(one -> required.includes(names.getOrDefault(one.backend(), "")))
                         .count();
-        return mayCommitAlone || !DataLoss.isSynchronous(successor) || available >= required.count()
+        return mayCommitAlone || available >= required.count()
                 ? ""
                 : "backend "
                         + backend
