@@ -31,7 +31,9 @@ public final class Lockouts {
     /// @param groups the roles of which the user is a member
     record Attempt(String user, List<String> groups, String database, InetAddress from) {
         String describe() {
-            return (user.equals("all") ? "clients" : "the user " + user) + (database.equals("all") ? "" : " in the database " + database) + (from.isAnyLocalAddress() ? "" : " from " + from.getHostAddress());
+            return (user.equals("all") ? "clients" : "the user " + user)
+                    + (database.equals("all") ? "" : " in the database " + database)
+                    + (from.isAnyLocalAddress() ? "" : " from " + from.getHostAddress());
         }
     }
 

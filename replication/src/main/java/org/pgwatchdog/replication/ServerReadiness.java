@@ -157,7 +157,7 @@ public final class ServerReadiness {
         return query ->
                 superuser && !query.contains(";")
                         ? session.ask(query)
-                        : server.askAsOwner("SET search_path = pg_catalog;\n" + query);
+                        : Sql.askAsOwner(server, query);
     }
 
     private List<String> state(List<String> checkRoles) throws IOException {

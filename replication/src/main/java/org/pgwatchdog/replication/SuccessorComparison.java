@@ -34,8 +34,8 @@ record SuccessorComparison(
     /// The parameters that change the results of queries, or the archive. Others may be tuned for each host.
     private static final Pattern NOTICEABLE =
             Pattern.compile(
-                    "(?i)default_(transaction_(isolation|deferrable)|tablespace|text_search_config)|search_path|timezone|datestyle|intervalstyle"
-                            + "|(statement|lock|transaction|idle_.*session)_timeout|standard_conforming_strings|bytea_output|row_security"
+                    "(?i)default_(transaction_(isolation|deferrable)|tablespace|text_search_config)|intervalstyle"
+                            + "|idle_.*session_timeout|standard_conforming_strings|bytea_output|row_security"
                             + "|lc_(monetary|numeric|time)|ssl|archive_(mode|command|library)|session_(preload_libraries|replication_role)");
 
     private static final String USERS =

@@ -103,7 +103,6 @@ public record Evidence(
                 forecast.with(
                         warnings().stream()
                                 .filter(one -> !text.endsWith(one.trouble().toString()))
-                                
                                 .toList());
         return obstacle.map(one ->
                         one.result() == Result.FAILS
@@ -269,14 +268,19 @@ public record Evidence(
     }
 
     /// Several nodes can find the same problem of a backend, which is then listed once.
-private Collection<Forecast.Warning> warnings() {
-Map<List<Object>, Forecast.Warning> distinct = new LinkedHashMap<>();
-for (Host host : Stream.concat(remaining().stream(), hosts.stream()).toList()) { for (HostFinding finding : host.findings()) {
-Forecast.Warning one = warning(host, finding);
-distinct.putIfAbsent(List.of(one.backend(), one.trouble().code(), one.trouble().remedy()), one); } }
-return distinct.values(); }
+    private Collection<Forecast.Warning> warnings() {
+        Map<List<Object>, Forecast.Warning> distinct = new LinkedHashMap<>();
+        for (Host host : Stream.concat(remaining().stream(), hosts.stream()).toList()) {
+            for (HostFinding finding : host.findings()) {
+                Forecast.Warning one = warning(host, finding);
+                distinct.putIfAbsent(
+                        List.of(one.backend(), one.trouble().code(), one.trouble().remedy()), one);
+            }
+        }
+        return distinct.values();
+    }
 
-/// A warning belongs to a backend. That of a node without a database is listed with the primary.
+    /// A warning belongs to a backend. That of a node without a database is listed with the primary.
     private Forecast.Warning warning(Host host, HostFinding finding) {
         int own = host.backends().stream().min(Comparator.naturalOrder()).orElse(view.primary());
         return new Forecast.Warning(
