@@ -82,6 +82,15 @@ groups:
           summary: "pgwatchdog on {{ $labels.instance }} runs, but is not in the cluster"
           runbook: Its log says who refused it and what to compare (key, host names, ports).
 
+      - alert: PgwatchdogDuplicateNode
+        expr: max by (job, node, host, address) (pgwatchdog_peer_duplicate) == 1
+        for: 10s
+        labels:
+          severity: warning
+        annotations:
+          summary: "The host at {{ $labels.address }} is a duplicate of node {{ $labels.node }} ({{ $labels.host }})"
+          runbook: If it is a clone, stop and disable pgwatchdog, Pgpool-II and PostgreSQL on it.
+
       - alert: PgwatchdogHeartbeatsMissing
         expr: max by (job, instance, node, host) (pgwatchdog_peer_suspected) == 1
         for: 10s

@@ -249,3 +249,11 @@ tests:
       - expr: count(ALERTS{alertname="PgwatchdogClientsNotServed", alertstate="firing", severity="critical"})
         eval_time: 90s
         exp_samples: [{labels: '{}', value: 1}]
+  - name: a clone of a host tries to join
+    interval: 5s
+    input_series:
+      - {series: 'pgwatchdog_peer_duplicate{instance="a", node="1", host="b", address="192.0.2.14"}', values: '1x30'}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="PgwatchdogDuplicateNode", alertstate="firing", address="192.0.2.14"})
+        eval_time: 30s
+        exp_samples: [{labels: '{}', value: 1}]

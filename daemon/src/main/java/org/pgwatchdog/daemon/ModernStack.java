@@ -3,6 +3,7 @@ package org.pgwatchdog.daemon;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
@@ -14,6 +15,7 @@ import org.pgwatchdog.core.message.IpcReply;
 import org.pgwatchdog.core.message.PeerAside;
 import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.daemon.ending.LeaderEligibility;
 import org.pgwatchdog.daemon.loop.Core;
 import org.pgwatchdog.daemon.loop.CoreLoop;
 import org.pgwatchdog.daemon.loop.Driver;
@@ -48,6 +50,8 @@ final class ModernStack implements ProtocolStack {
     private final IpcServer ipc;
     private final Lifecheck lifecheck;
     private final CoreLoop<Event, Effect> loop;
+    private final LeaderEligibility eligibility =
+            new LeaderEligibility(event -> loop().offer(event));
 
     ModernStack(WatchdogSettings settings, StackParts parts) {
         this.authentication = settings.auth().authentication();
@@ -122,9 +126,27 @@ final class ModernStack implements ProtocolStack {
 
     @Override
     public void listen(WatchdogSettings settings) throws IOException {
+        excludeDuplicates();
         // Peers first, since a native connects back before anything else (protocol v4, 3.7).
         mesh.listen(NodeListeners.addressOf(settings.peers()));
         ipc.start();
+    }
+
+    /// The heartbeats of a clone would hide the failure of its original. The clone itself must not lead, which it could do with
+    /// a witness store or with half of the votes.
+    private void excludeDuplicates() {
+        lifecheck.ignoreHeartbeats(mesh.duplicates()::isDuplicate);
+        mesh.onRefusedAsDuplicate(refused ->
+                eligibility.set(
+                        refused,
+                        refused
+                                ? "another host runs as this node"
+                                : "a peer has accepted this host"));
+    }
+
+    @Override
+    public List<String> duplicatesOf(NodeId node) {
+        return mesh.duplicates().recent(node);
     }
 
     @Override
@@ -134,7 +156,9 @@ final class ModernStack implements ProtocolStack {
 
     @Override
     public boolean offer(Event event) {
-        return loop.offer(event);
+        return event instanceof Event.OutsideReported
+                ? eligibility.offer(event)
+                : loop.offer(event);
     }
 
     private void offerOfClient(Event event) {

@@ -145,6 +145,7 @@ record NodeReports(
                 suspects.asTold(stack.lifecheck().suspicions()),
                 stack.lifecheck()::silence,
                 node -> pools.isUp(node, cluster.local()),
+                stack::duplicatesOf,
                 Instant.now(),
                 history.notices().problems());
     }

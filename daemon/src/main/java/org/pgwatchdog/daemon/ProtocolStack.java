@@ -2,6 +2,7 @@ package org.pgwatchdog.daemon;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.event.Event;
@@ -47,6 +48,11 @@ interface ProtocolStack extends AutoCloseable {
     /// The way for orders about the databases of other nodes.
     default PeerOrders orders() {
         return PeerOrders.NONE;
+    }
+
+    /// The addresses of other hosts that try to join as this node.
+    default List<String> duplicatesOf(NodeId node) {
+        return List.of();
     }
 
     /// Applies a reloaded configuration. It differs only in settings that can change at run time.

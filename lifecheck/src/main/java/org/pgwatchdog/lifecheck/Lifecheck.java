@@ -1,6 +1,7 @@
 package org.pgwatchdog.lifecheck;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.Waits;
@@ -54,6 +56,7 @@ public final class Lifecheck implements AutoCloseable {
     private volatile @Nullable HeartbeatReceiver receiver;
     private final List<NodeAddress> joined = new CopyOnWriteArrayList<>();
     private @Nullable HeartbeatSender sender;
+    private volatile BiPredicate<NodeId, InetAddress> ignored = (_, _) -> false;
     private final Map<NodeId, MonotonicTime> lastHeard = new ConcurrentHashMap<>();
 
     /// The heartbeats since the last turn of the loop, which they need not wake: nobody is judged before it.
@@ -82,6 +85,11 @@ public final class Lifecheck implements AutoCloseable {
                         : Optional.empty();
         this.suspicions = new SuspicionWatch(settings, verdicts, time.now());
         this.thread = Thread.ofPlatform().name("lifecheck").daemon().unstarted(loop::run);
+    }
+
+    /// Discards the heartbeats that certain addresses send in the name of a node. Must be called before [#start].
+    public void ignoreHeartbeats(BiPredicate<NodeId, InetAddress> senders) {
+        ignored = senders;
     }
 
     /// Opens the sockets and starts the checks.
@@ -145,6 +153,7 @@ public final class Lifecheck implements AutoCloseable {
         HeartbeatReceiver ear =
                 new HeartbeatReceiver(heartbeat, settings.peers(), time, counters, sink);
         receiver = ear;
+        ear.ignore(ignored);
         joined.forEach(ear::add);
         ear.open(opened, heartbeat.listen());
         HeartbeatSender mouth = new HeartbeatSender(heartbeat, time, counters, workers);

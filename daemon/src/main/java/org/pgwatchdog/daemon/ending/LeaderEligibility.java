@@ -5,7 +5,7 @@ import java.util.function.Predicate;
 import org.pgwatchdog.core.event.Event;
 
 /// Keeps this node from leading for reasons other than its own health: it cannot reach hosts outside the cluster
-/// (`np_action`), or its host is about to end. The core knows only one such reason, [Event.OutsideReported]. It is
+/// (`np_action`), its host is about to end, or it is a duplicate. The core knows only one such reason, [Event.OutsideReported]. It is
 /// informed when the first reason begins and when the last one ends. Thread-safe.
 public final class LeaderEligibility {
     private final Predicate<Event> core;
@@ -39,7 +39,7 @@ public final class LeaderEligibility {
     /// Makes the node stand aside, or lets it lead again.
     ///
     /// @param why the reason, for operators
-    synchronized void set(boolean wanted, String why) {
+    public synchronized void set(boolean wanted, String why) {
         if (wanted != aside && (!reached || core.test(new Event.OutsideReported(!wanted, why)))) {
             aside = wanted;
         }

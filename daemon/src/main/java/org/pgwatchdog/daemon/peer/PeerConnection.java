@@ -145,12 +145,16 @@ final class PeerConnection extends SimpleChannelInboundHandler<PeerPacket> {
     /// The numeric address of the other end, without zone.
     String remoteAddress() {
         if (channel != null && channel.remoteAddress() instanceof InetSocketAddress socket) {
-            InetAddress address = socket.getAddress();
-            String text = address.getHostAddress();
-            int zone = text.indexOf('%');
-            return zone < 0 ? text : text.substring(0, zone);
+            return textOf(socket.getAddress());
         }
         return "unknown";
+    }
+
+    /// An address in the form of [#remoteAddress].
+    static String textOf(InetAddress address) {
+        String text = address.getHostAddress();
+        int zone = text.indexOf('%');
+        return zone < 0 ? text : text.substring(0, zone);
     }
 
     long ageNanos(long nowNanos) {

@@ -33,6 +33,7 @@ final class PeerLink {
     private final PeerNews news = new PeerNews();
     private @Nullable PeerConnection outbound;
     private @Nullable PeerConnection inbound;
+    private String lastSource = "";
     private boolean introduced;
     private boolean stamped;
     private long attempt;
@@ -55,6 +56,21 @@ final class PeerLink {
     /// What came on both connections.
     PeerNews news() {
         return news;
+    }
+
+    /// Whether the peer has last connected from this address, or this node is connected to it there.
+    boolean isKnownAt(String source) {
+        return source.equals(lastSource)
+                || (outbound != null && source.equals(outbound.remoteAddress()));
+    }
+
+    /// The outbound connection, if it may carry any packet.
+    Optional<PeerConnection> introducedOutbound() {
+        return Optional.ofNullable(outbound).filter(one -> introduced && one.isUp());
+    }
+
+    Optional<PeerConnection> inbound() {
+        return Optional.ofNullable(inbound).filter(PeerConnection::isUp);
     }
 
     /// True if an outbound connection is neither up nor under way.
@@ -102,6 +118,7 @@ final class PeerLink {
     boolean accepted(PeerConnection connection, boolean ofNative, long nowNanos) {
         PeerConnection older = inbound;
         inbound = connection;
+        lastSource = connection.remoteAddress();
         stamped = false;
         if (older == null) {
             return false;

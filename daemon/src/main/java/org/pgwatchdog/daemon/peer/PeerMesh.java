@@ -4,9 +4,14 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -56,6 +61,9 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
     /// How long after its start a node may be busy with connecting to the others.
     private static final Duration CONNECTING = Duration.ofSeconds(30);
 
+    /// The order that tells a node why it is refused. Earlier releases ignore it as an unknown order.
+    private static final byte[] DUPLICATE = "duplicate".getBytes(StandardCharsets.US_ASCII);
+
     private final long madeNanos = System.nanoTime();
     private final EventLoop loop;
     private final SafeExecutor guarded;
@@ -68,6 +76,8 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
     private final InboundHandshake handshake;
     private final PeerSecurity security;
     private final UnverifiedConnections unverified;
+    private final DuplicateHosts duplicates = new DuplicateHosts();
+    private final IdentityChallenges challenges;
     private final CompletableFuture<Void> emptied = new CompletableFuture<>();
     private final RepeatLimit repeats = new RepeatLimit(1, Duration.ofMinutes(1));
     private final PeerNews.Places places =
@@ -75,6 +85,8 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
     private volatile PeerMessageCodec codec;
     private volatile BiFunction<NodeId, byte[], byte[]> replies = (_, _) -> new byte[0];
     private volatile @Nullable Channel listener;
+    private volatile Consumer<Boolean> duplicateListener = _ -> {};
+    private boolean refusedAsDuplicate;
     private boolean closing;
 
     /// How the mesh reaches the rest of its node.
@@ -100,11 +112,12 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
         this.unverified = new UnverifiedConnections(security, this::received);
         this.loop = loop;
         this.guarded = new SafeExecutor(loop, callbacks.faults());
+        this.challenges = new IdentityChallenges(loop, guarded, duplicates);
         this.dialer =
                 new PeerDialer(
                         loop,
                         guarded,
-                        host -> HostNames.resolve(host, RESOLVE_TIMEOUT),
+                        this::resolve,
                         peer -> new PeerConnection(LinkSide.OUTBOUND, peer, this),
                         security);
         this.codec = codec;
@@ -124,6 +137,22 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
                         (peer, order) -> replies.apply(peer, order),
                         post);
         config.remotes().forEach(node -> links.put(node.id(), new PeerLink(node)));
+    }
+
+    private List<InetAddress> resolve(String host) throws UnknownHostException {
+        List<InetAddress> addresses = HostNames.resolve(host, RESOLVE_TIMEOUT);
+        duplicates.resolved(host, addresses);
+        return addresses;
+    }
+
+    /// The hosts that are refused as duplicates of peers.
+    public DuplicateHosts duplicates() {
+        return duplicates;
+    }
+
+    /// Sets the listener that receives true when this node is refused as a duplicate, and false when a peer accepts it again.
+    public void onRefusedAsDuplicate(Consumer<Boolean> given) {
+        duplicateListener = given;
     }
 
     /// Opens the listener; returns once it accepts.
@@ -301,6 +330,9 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
 
     @Override
     public void received(PeerConnection connection, PeerPacket packet) {
+        if (challenges.intercepts(connection, packet)) {
+            return;
+        }
         NodeId peer = connection.peer().orElse(null);
         if (peer == null) {
             introduce(connection, packet);
@@ -348,6 +380,15 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
 
     private void deliver(PeerConnection connection, NodeId peer, PeerPacket packet) {
         boolean builtin = connection.trust() == PeerConnection.Trust.BUILTIN;
+        if (!builtin
+                && packet.typeCode() == OrderPackets.ORDER
+                && Arrays.equals(packet.payload(), DUPLICATE)) {
+            security.refusedAsDuplicateBy(link(peer).address());
+            // One peer that resolves this node's name wrongly must not depose it.
+            setRefusedAsDuplicate(
+                    links.values().stream().noneMatch(link -> link.isUp(LinkSide.INBOUND)));
+            return;
+        }
         if (!builtin && (historyRpc.received(peer, packet) || orderRpc.received(peer, packet))) {
             return;
         }
@@ -408,17 +449,14 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
 
     private void introduce(PeerConnection connection, PeerPacket packet) {
         switch (handshake.judge(connection, packet, codec)) {
-            case InboundHandshake.Welcome(var peer, var info, var opened) -> {
-                connection.identify(peer);
-                boolean ofNative = info.extension().isEmpty();
-                if (link(peer).accepted(connection, ofNative, System.nanoTime())) {
-                    tell(new Event.LinkClosed(peer, LinkSide.OUTBOUND, "replaced"));
-                }
-                noteEncryption(link(peer), connection);
-                heard(peer, opened);
-                NodeInfo now = link(peer).news().inOrder(info, opened.aside().place());
-                tell(new Event.PeerAccepted(peer, packet.commandId(), now));
-            }
+            case InboundHandshake.Welcome welcome ->
+                    challenges.check(
+                            new IdentityChallenges.Candidate(
+                                    connection,
+                                    link(welcome.peer()),
+                                    held -> admit(connection, packet.commandId(), welcome, held),
+                                    () -> refuseDuplicate(connection, welcome)),
+                            codec);
             case InboundHandshake.Ignored _ -> {}
             case InboundHandshake.TurnedAway(var reason, var answer) -> {
                 if (answer) {
@@ -430,7 +468,48 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
         }
     }
 
+    private void admit(
+            PeerConnection connection,
+            int commandId,
+            InboundHandshake.Welcome welcome,
+            List<PeerPacket> held) {
+        NodeId peer = welcome.peer();
+        PeerLink link = link(peer);
+        if (!connection.isEncrypted() && security.requiresTls(link.address())) {
+            connection.close("the peer must use TLS");
+            return;
+        }
+        connection.identify(peer);
+        boolean ofNative = welcome.info().extension().isEmpty();
+        if (link.accepted(connection, ofNative, System.nanoTime())) {
+            tell(new Event.LinkClosed(peer, LinkSide.OUTBOUND, "replaced"));
+        }
+        noteEncryption(link, connection);
+        heard(peer, welcome.opened());
+        NodeInfo now = link.news().inOrder(welcome.info(), welcome.opened().aside().place());
+        tell(new Event.PeerAccepted(peer, commandId, now));
+        held.stream()
+                .takeWhile(_ -> connection.isUp())
+                .forEach(packet -> received(connection, packet));
+    }
+
+    private void refuseDuplicate(PeerConnection connection, InboundHandshake.Welcome welcome) {
+        security.duplicate(link(welcome.peer()).address(), connection.remoteAddress());
+        if (welcome.info().extension().isPresent()) {
+            connection.write(new PeerPacket(OrderPackets.ORDER, 0, DUPLICATE), () -> {});
+        }
+        connection.closeAfterFlush("it is a duplicate of node " + welcome.peer());
+    }
+
+    private void setRefusedAsDuplicate(boolean refused) {
+        if (refused != refusedAsDuplicate) {
+            refusedAsDuplicate = refused;
+            duplicateListener.accept(refused);
+        }
+    }
+
     private void heard(NodeId peer, PeerMessageCodec.Opened opened) {
+        setRefusedAsDuplicate(false);
         if (opened.aside().stamp().isPresent()) {
             link(peer).stamped();
         }

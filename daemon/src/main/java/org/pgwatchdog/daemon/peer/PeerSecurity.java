@@ -144,6 +144,31 @@ public final class PeerSecurity {
                         .formatted(title(peer), local));
     }
 
+    /// Reports that a second host runs as this peer.
+    void duplicate(NodeAddress peer, String source) {
+        notices.tell(
+                NoticeLog.DUPLICATE_NODE,
+                NoticeLevel.ERROR,
+                "the host at "
+                        + source
+                        + " is a duplicate of "
+                        + title(peer)
+                        + ", and is refused; if it is a clone, stop and disable pgwatchdog, Pgpool-II and PostgreSQL there");
+    }
+
+    /// Reports that a peer knows another host as this node.
+    void refusedAsDuplicateBy(NodeAddress peer) {
+        notices.tell(
+                NoticeLog.DUPLICATE_NODE,
+                NoticeLevel.ERROR,
+                title(peer)
+                        + " refuses this host as a duplicate of node "
+                        + local
+                        + "; if this host replaces that node, make hostname"
+                        + local
+                        + " resolve to it on all nodes");
+    }
+
     private static String title(NodeAddress peer) {
         return "node " + peer.id() + " \"" + peer.host() + ":" + peer.pgpoolPort() + "\"";
     }

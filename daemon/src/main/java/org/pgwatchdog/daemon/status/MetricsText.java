@@ -204,6 +204,14 @@ public final class MetricsText {
                 sample(labelsOf(node), bit(report.ok()));
             }
         }
+        gauges(
+                "peer_duplicate",
+                "1 while the host at this address is refused as a duplicate of the peer.");
+        for (NodeSnapshot node : remotes(status.cluster())) {
+            for (String address : status.duplicates().apply(node.id())) {
+                sample(labelsOf(node) + "," + label("address", address), 1);
+            }
+        }
         gauges("pgpool_up", "1 while the node reports that its Pgpool-II is running.");
         for (NodeSnapshot node : status.cluster().nodes()) {
             status.pgpoolUp().apply(node.id()).ifPresent(up -> sample(labelsOf(node), bit(up)));

@@ -32,8 +32,11 @@ public final class NoticeLog {
     /// The code of the notice that the other side of a connection has not proved the cluster's key.
     public static final String PEER_NOT_AUTHENTICATED = "PEER_NOT_AUTHENTICATED";
 
+    /// The code of the notice that two hosts run as the same node.
+    public static final String DUPLICATE_NODE = "DUPLICATE_NODE";
+
     private static final Set<String> LASTING =
-            Set.of(NoticeCode.PEER_REFUSED_US.name(), PEER_NOT_AUTHENTICATED);
+            Set.of(NoticeCode.PEER_REFUSED_US.name(), PEER_NOT_AUTHENTICATED, DUPLICATE_NODE);
 
     private static final Logger LOG = LoggerFactory.getLogger("watchdog");
 

@@ -31,6 +31,7 @@ import org.pgwatchdog.vip.Region;
 /// @param suspicions for peers that send heartbeats
 /// @param heartbeat the time since a peer's last heartbeat; empty if there was none, or if heartbeats are not used
 /// @param pgpoolUp whether a node's own pgpool runs, as reported by that node; empty if unknown
+/// @param duplicates the addresses of other hosts that try to join as a node
 /// @param at the wall clock when `cluster` was taken
 /// @param problems what lasts until somebody corrects a configuration, one line each
 public record StatusDocument(
@@ -44,6 +45,7 @@ public record StatusDocument(
         List<Suspicion> suspicions,
         Function<NodeId, Optional<Duration>> heartbeat,
         Function<NodeId, Optional<Boolean>> pgpoolUp,
+        Function<NodeId, List<String>> duplicates,
         Instant at,
         List<String> problems) {
     public StatusDocument {
@@ -194,6 +196,7 @@ public record StatusDocument(
                 .put("pgpoolUp", pgpoolUpOf(node))
                 .put("inStateMs", node.inState().toMillis())
                 .put("reachable", node.reachable())
+                .put("duplicates", duplicates.apply(node.id()))
                 .put("vipReachable", vipReachOf(node).map(ReachReport.Peer::toJson))
                 .put("kind", node.kind().label())
                 .putOrNull("version", node.version())

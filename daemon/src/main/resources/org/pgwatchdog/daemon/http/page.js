@@ -28,6 +28,7 @@ const isServing = node => node.role === "active" && node.pgpoolUp !== false;
 function problems(s) {
   const found = [], vip = s.vip;
   const add = (level, what, more, since) => found.push({level, what, more, since});
+  for (const problem of s.problems ?? []) add("bad", [word(problem)]);
   if (vip.lastError) add("bad", ["The virtual IP could not be assigned to this node: ", word(vip.lastError)]);
   if (vip.disagreement) add("bad", ["The nodes have different values of delegate_ip: ", word(vip.disagreement)], vip.disagreementRemedy);
   if (vip.duplicates?.length) add("bad", ["Another machine also answers for the virtual IP: MAC address ", word(vip.duplicates.join(", "))], "Remove the address from that machine, or set delegate_ip to an unused address on all nodes.");

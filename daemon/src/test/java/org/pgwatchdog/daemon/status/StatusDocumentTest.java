@@ -409,6 +409,15 @@ class StatusDocumentTest {
     }
 
     @Test
+    void aDuplicateOfAPeerIsNamed() {
+        assertThat(withWitnessAndReplication().toJson())
+                .contains("\"duplicates\":[\"192.0.2.14\"]");
+        assertThat(metrics(MetricsFormat.OPEN_METRICS))
+                .contains(
+                        "\npgwatchdog_peer_duplicate{node=\"1\",host=\"127.0.0.1\",address=\"192.0.2.14\"} 1\n");
+    }
+
+    @Test
     void thereIsNoForecastWithoutManagedReplication() {
         assertThat(
                         json(document(Samples.snapshot(WatchdogState.LEADER)))
@@ -526,6 +535,7 @@ class StatusDocumentTest {
                         new Suspicion(NodeId.of(2), 0, false, Duration.ZERO)),
                 _ -> Optional.of(Duration.ofMillis(70)),
                 node -> node.equals(NodeId.of(1)) ? Optional.of(false) : Optional.empty(),
+                node -> node.value() == 1 ? List.of("192.0.2.14") : List.of(),
                 NOW,
                 List.of("node 0 refuses this node"));
     }

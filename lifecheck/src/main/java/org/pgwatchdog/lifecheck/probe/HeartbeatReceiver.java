@@ -9,12 +9,14 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
 import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiPredicate;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.core.model.NodeId;
@@ -39,6 +41,7 @@ public final class HeartbeatReceiver implements AutoCloseable {
     private final Sink sink;
     private final Complaints complaints;
     private final List<Channel> channels = new ArrayList<>();
+    private volatile BiPredicate<NodeId, InetAddress> ignored = (_, _) -> false;
 
     public HeartbeatReceiver(
             HeartbeatSettings settings,
@@ -71,6 +74,11 @@ public final class HeartbeatReceiver implements AutoCloseable {
             }
             channels.add(sockets.receiver(address, place.device(), new Reader()));
         }
+    }
+
+    /// Discards the heartbeats that certain addresses send in the name of a node. Thread-safe.
+    public void ignore(BiPredicate<NodeId, InetAddress> senders) {
+        ignored = senders;
     }
 
     /// Adds a peer. Thread-safe.
@@ -113,6 +121,10 @@ public final class HeartbeatReceiver implements AutoCloseable {
                             + heartbeat.from()
                             + "' or this address with pgpool port "
                             + heartbeat.pgpoolPort());
+            return;
+        }
+        if (ignored.test(peer.get(), source.getAddress())) {
+            counters.countRejected(RejectReason.UNKNOWN_SENDER);
             return;
         }
         dialect.heard(peer.get(), heartbeat);

@@ -124,6 +124,15 @@ class HeartbeatLoopbackTest {
     }
 
     @Test
+    void heartbeatsOfAnIgnoredSenderDoNotCount() throws IOException {
+        receiver.ignore((node, source) -> node.equals(NodeId.of(1)) && source.isLoopbackAddress());
+        send(encode(KEY, new Heartbeat("db1.example", 9999, 2000, 8)));
+        send(encode(KEY, new Heartbeat("whoever", 9998, 1000, 7)));
+        await().until(() -> !arrivals.isEmpty());
+        assertThat(arrivals).containsExactly(new Arrival(NodeId.of(2), 1_000_000_007L));
+    }
+
+    @Test
     void nodeIsFoundByPortAndNameOrSourceAddress() throws IOException {
         send(encode(KEY, new Heartbeat("whoever", 9998, 1000, 7)));
         send(encode(KEY, new Heartbeat("db1.example", 9999, 2000, 8)));
