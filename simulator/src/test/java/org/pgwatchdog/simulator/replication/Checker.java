@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.RecordCopy;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Succession;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.replication.rules.Trouble;
 
@@ -26,6 +27,7 @@ final class Checker {
     static final String UNTRUE_RECORD = "the cluster record is not true";
     static final String LOST_CHANGE = "a change of the cluster record is lost";
     static final String TWO_WRITERS = "two servers accept writes";
+    static final String FALSE_ALARM = "a server is wrongly taken for restored or cloned";
     static final String NOT_WELL = "not well after the faults";
     static final String SLOT_GROWS = "a slot grows without limit";
 
@@ -288,6 +290,9 @@ final class Checker {
                 .ifPresent(record -> {
                     requireTrue(record);
                     requireSuccessor(record);
+                    if (expectsNoAlarm() && !record.forked().isEmpty()) {
+                        throw new Complaint(FALSE_ALARM, record.toString());
+                    }
                     recordedAt.keySet().retainAll(record.detached());
                     record.detached().forEach(id -> recordedAt.putIfAbsent(id, now));
                 });
@@ -314,6 +319,33 @@ final class Checker {
                         SLOT_GROWS,
                         "on backend " + id + ", at record " + database.end + ": " + database.slots);
             }
+        }
+    }
+
+    /// Whether the rules for restored and cloned servers must have no effect.
+    boolean expectsNoAlarm() {
+        return world.plan.isManaged() && world.mutant == Mutant.NONE;
+    }
+
+    /// The WAL bound must not change the course of a failover.
+    void requireSameStep(Succession.Step step, Succession.Step withoutBound) {
+        boolean bothWait =
+                step instanceof Succession.Step.Wait
+                        && withoutBound instanceof Succession.Step.Wait;
+        if (!bothWait && !step.equals(withoutBound)) {
+            throw new Complaint(FALSE_ALARM, step + " instead of " + withoutBound);
+        }
+    }
+
+    /// A daemon shows this problem to the operator.
+    void reported(int backend, Trouble trouble) {
+        boolean alarms =
+                switch (trouble.code()) {
+                    case SET_BACK, HAS_LOST_COMMITS, FOREIGN_STANDBY -> true;
+                    default -> false;
+                };
+        if (alarms && expectsNoAlarm()) {
+            throw new Complaint(FALSE_ALARM, "backend " + backend + ": " + trouble);
         }
     }
 
@@ -346,7 +378,8 @@ final class Checker {
             if (branch.acknowledged > 0
                     && (!has.test(record.primary())
                             || (!record.standbys().isEmpty()
-                                    && record.standbys().stream().noneMatch(has)))) {
+                                    && record.standbys().stream().filter(has).count()
+                                            < record.confirmations()))) {
                 throw new Complaint(
                         UNTRUE_RECORD,
                         record

@@ -3,6 +3,7 @@ package org.pgwatchdog.simulator.replication;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Confirmations;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Report.Receiver;
@@ -60,6 +61,11 @@ enum Mutant {
         };
     }
 
+    /// The record that `Succession` is told.
+    ClusterRecord forLeader(ClusterRecord record) {
+        return this == IGNORES_THE_RECORD ? ClusterRecord.NONE : record;
+    }
+
     /// Whether it needs a cluster with `replication_synchronous`.
     boolean needsRecord() {
         return compareTo(IGNORES_THE_RECORD) >= 0;
@@ -85,8 +91,11 @@ enum Mutant {
                                         one.confirms() && this != DOES_NOT_WAIT_FOR_THE_WAL_SENDERS,
                                         this == RECORDS_A_STANDBY_BEFORE_IT_HAS_CAUGHT_UP
                                                 ? own.flushed()
-                                                : one.flushed()))
-                        .toList());
+                                                : one.flushed(),
+                                        one.recordEnd(),
+                                        one.client()))
+                        .toList(),
+                own.wal());
     }
 
     /// What `Upkeep` is told.

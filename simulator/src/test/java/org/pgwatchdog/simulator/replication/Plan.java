@@ -20,7 +20,7 @@ import org.pgwatchdog.simulator.Prng;
 /// @param autoCopy `replication_auto_copy`
 /// @param archive whether all servers share a WAL archive and have a `restore_command`
 /// @param maxLoss `replication_max_loss` in records; negative for no limit
-/// @param synchronous `replication_synchronous`; unless it is off, one standby confirms each commit
+/// @param synchronous `replication_synchronous`
 /// @param joint whether the real cores and bridge engines run, instead of a model
 record Plan(
         int size,
@@ -62,7 +62,7 @@ record Plan(
         Plan other = draw(chance);
         return new Plan(
                 other.size,
-                1,
+                other.size > 3 ? chance.between(1, 2) : 1,
                 true,
                 IntStream.range(0, other.size).boxed().toList(),
                 true,
@@ -78,7 +78,7 @@ record Plan(
         Plan other = drawManaged(chance);
         return new Plan(
                 size,
-                1,
+                size > 4 ? 2 : 1,
                 true,
                 IntStream.range(0, size).boxed().toList(),
                 true,
@@ -100,7 +100,11 @@ record Plan(
 
     FailoverLimits limits() {
         return new FailoverLimits(
-                maxLoss * Branch.RECORD_BYTES, Duration.ofSeconds(15), synchronous);
+                maxLoss * Branch.RECORD_BYTES,
+                Duration.ofSeconds(15),
+                synchronous,
+                Map.of(),
+                isManaged() ? confirmations : 1);
     }
 
     static String nameOf(int backend) {

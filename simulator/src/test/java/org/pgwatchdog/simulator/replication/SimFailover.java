@@ -15,6 +15,7 @@ import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Succession;
 import org.pgwatchdog.replication.rules.Succession.Step;
+import org.pgwatchdog.replication.rules.WalBound;
 
 /// Takes the steps that the real [Succession] names, as `Failover` does.
 final class SimFailover {
@@ -22,6 +23,10 @@ final class SimFailover {
     private final World world;
     private final SimDaemon daemon;
     private final Succession succession;
+
+    /// Gets the same input, except that its record has no WAL bound.
+    private final Succession unbounded;
+
     private final Succession.Wish wish;
     private final boolean mayAttach;
     private final long start;
@@ -38,18 +43,30 @@ final class SimFailover {
         this.world = world;
         this.daemon = daemon;
         this.wish = wish;
-        this.succession =
+        this.succession = newSuccession();
+        this.unbounded = newSuccession();
+        this.mayAttach = mayAttach;
+        this.start = world.now();
+    }
+
+    private Succession newSuccession() {
+        var rules =
                 new Succession(
                         world.plan.names(),
                         wish,
                         world.mutant == Mutant.IGNORES_THE_LOSS_LIMIT
                                 ? FailoverLimits.NONE
                                 : world.plan.limits());
-        this.mayAttach = mayAttach;
         if (!world.plan.fenced()) {
-            succession.unfenced();
+            rules.unfenced();
         }
-        this.start = world.now();
+        return rules;
+    }
+
+    private void recordIs(ClusterRecord current) {
+        record = current;
+        succession.recordIs(world.mutant.forLeader(current));
+        unbounded.recordIs(current.with(WalBound.NONE, Set.of()));
     }
 
     /// Has it wait only a moment for the primary and for detached backends, because they have failed.
@@ -76,9 +93,7 @@ final class SimFailover {
 
     private void run() {
         daemon.record.read(current -> {
-            record = current;
-            succession.recordIs(
-                    world.mutant == Mutant.IGNORES_THE_RECORD ? ClusterRecord.NONE : current);
+            recordIs(current);
             look();
         });
     }
@@ -97,6 +112,7 @@ final class SimFailover {
                     reports = all;
                     known = daemon.lastPrimary;
                     succession.primaryWasLast(world.mutant.forLeader(known));
+                    unbounded.primaryWasLast(known);
                     next();
                 });
     }
@@ -106,13 +122,17 @@ final class SimFailover {
             end.accept("this node is not the leader");
             return;
         }
-        long elapsed = world.now() - start;
+        Duration elapsed = Duration.ofMillis(world.now() - start);
         Step step =
                 succession.next(
-                        Duration.ofMillis(elapsed),
+                        elapsed,
                         daemon.host.view(),
                         reports.values().stream().map(world.mutant::forLeader).toList());
         world.log("leader " + daemon.host.id + ", for " + wish.lost() + ": " + step);
+        if (world.checker.expectsNoAlarm()) {
+            world.checker.requireSameStep(
+                    step, unbounded.next(elapsed, daemon.host.view(), reports.values()));
+        }
         boolean isFirstOfItsKind = taken.add(step.getClass());
         boolean isOwed =
                 step instanceof Step.CutOff
@@ -133,6 +153,7 @@ final class SimFailover {
                 reports.values().stream()
                         .filter(one -> one.is(Report.State.STANDBY) && one.receiver().isCutOff())
                         .filter(one -> reports.get(primary).hasAllOf(one))
+                        .filter(one -> !record.forked().contains(one.backend()))
                         .forEach(one ->
                                 daemon.send(
                                         Order.of(Order.Kind.FOLLOW, one.backend(), primary),
@@ -177,8 +198,13 @@ final class SimFailover {
     }
 
     private void recordAndPromote(int backend) {
+        long highest =
+                daemon.timelines.entrySet().stream()
+                        .filter(entry -> entry.getKey() != backend)
+                        .mapToLong(Map.Entry::getValue)
+                        .reduce(record.highestTimelineBesides(backend), Math::max);
         if (!record.isInUse()) {
-            promote(backend);
+            promote(backend, highest);
             return;
         }
         ClusterRecord next = record.promoting(reports.get(backend), world.plan.names());
@@ -188,16 +214,15 @@ final class SimFailover {
                 stored -> {
                     world.log("leader " + daemon.host.id + " has " + stored);
                     if (stored.equals(next)) {
-                        record = next;
-                        succession.recordIs(next);
-                        promote(backend);
+                        recordIs(next);
+                        promote(backend, highest);
                     } else {
                         goOn(false);
                     }
                 });
     }
 
-    private void promote(int backend) {
+    private void promote(int backend, long highest) {
         world.checker.ordersPromotion(
                 reports.get(backend),
                 known.backend() == wish.lost()
@@ -205,12 +230,7 @@ final class SimFailover {
                                 && !reports.get(wish.lost()).answers()
                         ? known
                         : Report.unknown(-1));
-        long highest =
-                daemon.timelines.entrySet().stream()
-                        .filter(entry -> entry.getKey() != backend)
-                        .mapToLong(Map.Entry::getValue)
-                        .max()
-                        .orElse(0);
+
         daemon.timelines.merge(
                 backend, Math.max(highest, reports.get(backend).timeline()) + 1, Math::max);
         order(Order.of(Order.Kind.PROMOTE, backend, (int) highest), this::goOn);
@@ -245,6 +265,7 @@ final class SimFailover {
                                 done -> {
                                     if (!done) {
                                         succession.catchUpFailed();
+                                        unbounded.catchUpFailed();
                                     }
                                     order(Order.of(Order.Kind.CUT_OFF, backend), this::goOn);
                                 }));

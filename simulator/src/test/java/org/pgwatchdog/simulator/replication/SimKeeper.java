@@ -3,12 +3,14 @@ package org.pgwatchdog.simulator.replication;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Rehearsal;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Report.State;
+import org.pgwatchdog.replication.rules.Rollback;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
@@ -80,6 +82,25 @@ final class SimKeeper {
         if (world.mutant == Mutant.ATTACHES_WHATEVER_STREAMS && own.streamsFrom(view.primary())) {
             upkeep.ordered(time(), Upkeep.Order.FOLLOW);
         }
+        ClusterRecord earlier = daemon.host.copy.record();
+        upkeep.compareWith(earlier);
+        reviewPrimary(earlier, examined, () -> inspectPrimary(view, own, examined));
+    }
+
+    private void reviewPrimary(ClusterRecord earlier, Report own, Runnable then) {
+        UnaryOperator<ClusterRecord> review =
+                record ->
+                        record.bound().equals(earlier.bound())
+                                ? Rollback.review(record, own, false, world.plan.names())
+                                : record;
+        if (!own.is(State.PRIMARY) || review.apply(earlier).equals(earlier)) {
+            then.run();
+        } else {
+            daemon.record.update(review, _ -> then.run());
+        }
+    }
+
+    private void inspectPrimary(ClusterView view, Report own, Report examined) {
         if (!upkeep.needsPrimary(view, examined)) {
             source = Report.of(-1, State.UNKNOWN);
             decide(view, examined);
@@ -123,6 +144,7 @@ final class SimKeeper {
 
     private void decide(ClusterView view, Report own) {
         Upkeep.Step step = upkeep.next(time(), view, own, source, history);
+        world.checker.reported(database.id, upkeep.trouble());
         if (own.receiver().streams()) {
             database.heldBack = false;
         }
@@ -148,6 +170,7 @@ final class SimKeeper {
         acts = true;
         take(
                 step,
+                own,
                 result -> {
                     acts = false;
                     upkeep.ended(time(), step, result);
@@ -170,7 +193,7 @@ final class SimKeeper {
         }
     }
 
-    private void take(Upkeep.Step step, Consumer<Trouble> end) {
+    private void take(Upkeep.Step step, Report own, Consumer<Trouble> end) {
         switch (step) {
             case REST -> end.accept(Trouble.NONE);
             case START -> start(end);
@@ -203,26 +226,9 @@ final class SimKeeper {
                 database.checkpointDue = false;
                 end.accept(Trouble.NONE);
             }
-            case TERMINATE ->
-                    SimLeader.lookAtAll(
-                            world,
-                            daemon,
-                            reports -> {
-                                boolean ready =
-                                        Rehearsal.forecast(
-                                                        world.plan.names(),
-                                                        world.plan.limits(),
-                                                        daemon.host.view(),
-                                                        reports.values(),
-                                                        daemon.host.copy.record())
-                                                .isReady();
-                                if (ready) {
-                                    database.crash();
-                                }
-                                end.accept(ready ? Trouble.NONE : FAILED);
-                            });
-            case REWIND -> admitted(end, () -> rewind(end));
-            case COPY -> admitted(end, () -> copy(end));
+            case TERMINATE -> terminate(end);
+            case REWIND -> requireNoLoss(own, end, () -> admitted(end, () -> rewind(end)));
+            case COPY -> requireNoLoss(own, end, () -> admitted(end, () -> copy(end)));
             case ATTACH, DETACH -> {
                 boolean attached = step == Upkeep.Step.ATTACH;
                 if (attached) {
@@ -240,6 +246,50 @@ final class SimKeeper {
                         });
             }
         }
+    }
+
+    private void terminate(Consumer<Trouble> end) {
+        ClusterRecord earlier = daemon.host.copy.record();
+        SimLeader.lookAtAll(
+                world,
+                daemon,
+                reports -> {
+                    boolean ready =
+                            Rehearsal.forecast(
+                                            world.plan.names(),
+                                            world.plan.limits(),
+                                            daemon.host.view(),
+                                            reports.values(),
+                                            earlier)
+                                    .isReady();
+                    if (ready) {
+                        database.crash();
+                    }
+                    end.accept(ready ? Trouble.NONE : FAILED);
+                });
+    }
+
+    private void requireNoLoss(Report own, Consumer<Trouble> end, Runnable change) {
+        if (!world.plan.isManaged()) {
+            change.run();
+            return;
+        }
+        daemon.record.read(read ->
+                daemon.look(
+                        source.backend(),
+                        primary -> {
+                            ClusterRecord record =
+                                    read.isUnknown() ? daemon.host.copy.record() : read;
+                            Trouble loss =
+                                    primary.is(State.PRIMARY)
+                                            ? Rollback.ofStandby(record, own, primary)
+                                            : FAILED;
+                            if (loss.isNone()) {
+                                change.run();
+                            } else {
+                                end.accept(loss);
+                            }
+                        }));
     }
 
     private void start(Consumer<Trouble> end) {

@@ -28,7 +28,7 @@ final class SimPostgres {
     /// How many clients may wait for a confirmation.
     private static final long CLIENTS = 20;
 
-    private static final String SYSTEM_ID = "7000";
+    static final String SYSTEM_ID = "7000";
 
     final int id;
     final SimHost host;
@@ -91,6 +91,9 @@ final class SimPostgres {
 
     /// How often it has been started.
     int starts = 1;
+
+    /// How often its WAL receiver has tried to connect. The number identifies the current connection.
+    int connections;
 
     private boolean wroteItsWal;
     private boolean usesSlot;
@@ -230,6 +233,7 @@ final class SimPostgres {
             return;
         }
         SimPostgres from = world.databases.get(source);
+        connections += streaming ? 0 : 1;
         boolean connects = canReceiveFrom(from);
         if (connects) {
             newestKnown = Math.max(newestKnown, from.branch.number);

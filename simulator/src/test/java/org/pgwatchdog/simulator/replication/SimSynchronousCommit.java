@@ -1,6 +1,7 @@
 package org.pgwatchdog.simulator.replication;
 
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import org.pgwatchdog.replication.rules.Confirmations;
 import org.pgwatchdog.replication.rules.SynchronousStandbys;
@@ -17,6 +18,7 @@ final class SimSynchronousCommit {
 
     private String inFile;
     private boolean commitsWait;
+    private int count;
     private final boolean[] confirms;
     private final long[] senderReloadsAt;
     private long checkpointerReloadsAt;
@@ -37,12 +39,17 @@ final class SimSynchronousCommit {
         if (database.isMisconfigured() || running.equals(setting)) {
             return;
         }
-        running = setting;
+        show(setting);
         checkpointerReloadsAt = world.now() + delay();
         for (int id = 0; id < confirms.length; id++) {
             senderReloadsAt[id] = world.now() + delay();
         }
         takeUp();
+    }
+
+    private void show(String setting) {
+        running = setting;
+        count = Math.max(1, SynchronousStandbys.of(setting).count());
     }
 
     private long delay() {
@@ -51,7 +58,7 @@ final class SimSynchronousCommit {
 
     /// A start reads the file.
     void restart() {
-        running = inFile;
+        show(inFile);
         checkpointerReloadsAt = 0;
         Arrays.fill(senderReloadsAt, 0);
         takeUp();
@@ -82,9 +89,11 @@ final class SimSynchronousCommit {
                 ? database.end
                 : standbys().stream()
                         .filter(one -> confirms[one.id])
-                        .mapToLong(one -> one.end)
-                        .max()
-                        .orElse(0);
+                        .map(one -> one.end)
+                        .sorted(Comparator.reverseOrder())
+                        .skip(count - 1)
+                        .findFirst()
+                        .orElse(0L);
     }
 
     private List<SimPostgres> standbys() {
@@ -108,7 +117,13 @@ final class SimSynchronousCommit {
                                         one.id,
                                         true,
                                         confirms[one.id],
-                                        one.end * Branch.RECORD_BYTES))
-                        .toList());
+                                        one.end * Branch.RECORD_BYTES,
+                                        one.replayed * Branch.RECORD_BYTES,
+                                        one.id + " port " + one.connections))
+                        .toList(),
+                new Confirmations.Wal(
+                        SimPostgres.SYSTEM_ID,
+                        database.branch.ends(),
+                        database.end * Branch.RECORD_BYTES));
     }
 }

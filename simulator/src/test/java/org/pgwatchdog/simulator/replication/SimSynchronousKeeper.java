@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Confirmations;
+import org.pgwatchdog.replication.rules.SenderCheck;
 import org.pgwatchdog.replication.rules.SynchronousSet;
 import org.pgwatchdog.replication.rules.SynchronousSet.Step;
 
@@ -12,6 +13,9 @@ import org.pgwatchdog.replication.rules.SynchronousSet.Step;
 final class SimSynchronousKeeper {
     private static final long CALM = 2000;
     private static final long BRIEF = 100;
+
+    /// How long `BlockedPort` waits for a node that does not answer.
+    private static final long PORT_ANSWER = 1200;
 
     private final World world;
     private final SimDaemon daemon;
@@ -84,7 +88,12 @@ final class SimSynchronousKeeper {
         if (world.mutant != Mutant.WRITES_THE_RECORD_WITHOUT_COMPARISON) {
             current.noteCopy(daemon.host.copy.record());
         }
-        take(current, current.next(now, view, own));
+        Step step = current.next(now, view, own);
+        SenderCheck senders = current.senders();
+        world.checker.reported(database.id, senders.warning());
+        senders.reportsToRequest()
+                .forEach(id -> daemon.look(id, report -> senders.answered(id, report)));
+        take(current, step);
     }
 
     private void asStandby(ClusterView view) {
@@ -101,7 +110,11 @@ final class SimSynchronousKeeper {
 
     private void take(SynchronousSet current, Step step) {
         if (!(step instanceof Step.Rest)) {
-            world.log("primary " + database.id + ": " + step);
+            world.log(
+                    "primary "
+                            + database.id
+                            + ": "
+                            + (step instanceof Step.Store store ? "stores " + store.next() : step));
         }
         switch (step) {
             case Step.Rest(boolean briefly) -> again(briefly ? BRIEF : CALM);
@@ -111,14 +124,7 @@ final class SimSynchronousKeeper {
                     again(0);
                     return;
                 }
-                daemon.record.replace(
-                        expected,
-                        next,
-                        result -> {
-                            world.log("primary " + database.id + " has " + result);
-                            current.stored(result);
-                            again(result.isUnknown() ? CALM : 0);
-                        });
+                daemon.after(portCheck(expected, next), () -> store(current, expected, next));
             }
             case Step.Configure(String setting) -> {
                 database.synchronous.configure(setting);
@@ -126,6 +132,30 @@ final class SimSynchronousKeeper {
             }
             case Step.Checkpoint _, Step.Release _ -> again(BRIEF);
         }
+    }
+
+    /// The time that `BlockedPort` takes. It never expects a failover here, because no fault blocks only PostgreSQL's port.
+    private long portCheck(ClusterRecord expected, ClusterRecord next) {
+        boolean asks =
+                next.standbys().isEmpty()
+                        && !expected.standbys().isEmpty()
+                        && daemon.host.view().attached().size() > 1;
+        return asks && !world.databases.stream().allMatch(one -> daemon.host.reaches(one.host))
+                ? PORT_ANSWER
+                : 0;
+    }
+
+    private void store(SynchronousSet current, ClusterRecord expected, ClusterRecord next) {
+        daemon.record.replace(
+                expected,
+                next,
+                result -> {
+                    if (!result.equals(next)) {
+                        world.log("primary " + database.id + " has " + result);
+                    }
+                    current.stored(result);
+                    again(result.isUnknown() ? CALM : 0);
+                });
     }
 
     /// These mutants change the setting without the record.
