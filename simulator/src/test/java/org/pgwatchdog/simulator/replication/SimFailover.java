@@ -138,12 +138,19 @@ final class SimFailover {
                 step instanceof Step.CutOff
                         || (mayAttach && !(step instanceof Step.Wait) && isFirstOfItsKind);
         boolean late = world.now() > until && !isOwed;
-        boolean givesUp = late || (step instanceof Step.Attach && !mayAttach);
+        boolean givesUp = late || (!mayAttach && needsBackendChange(step));
         if (givesUp && !(step instanceof Step.Done)) {
             end.accept(step.toString());
         } else {
             take(step);
         }
+    }
+
+    private boolean needsBackendChange(Step step) {
+        return step instanceof Step.Attach
+                || reports.keySet().stream()
+                        .filter(id -> Succession.awaitsDetachment(step, id))
+                        .anyMatch(id -> !world.cluster.isHostAlive(daemon, id));
     }
 
     private void take(Step step) {
