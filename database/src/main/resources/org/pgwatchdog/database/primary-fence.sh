@@ -169,7 +169,7 @@ choose_role() {
         echo "pg_rewind has not finished in $data, so PostgreSQL must not start; see pgwatchdog status"
         exit 1
     fi
-    if [ -e "$state/maintenance" ]; then
+    if [ -e "$state/maintenance" ] && ! grep -qs '^restart ' "$state/maintenance"; then
         echo "pgwatchdog is in maintenance mode: PostgreSQL starts as it is configured"
         start_unless_set_back
         return
