@@ -34,10 +34,12 @@ public final class LocalServer {
     private final Path copyOrder;
     private final ServerLog log;
     private final StopNote stopNote;
+    private final MaintenanceMarker marker;
     private final StartOverrides overrides;
     private final SwapJournal journal;
     private final PgBasebackup backup = new PgBasebackup();
     private @Nullable Reading reading;
+    private volatile boolean restarting;
 
     private record Reading(Future<Condition> task, long begun) {}
 
@@ -68,6 +70,7 @@ public final class LocalServer {
         this.copyOrder = stateDirectory.resolve(name + ".copy-order");
         this.log = new ServerLog(data, stateDirectory.resolve(name + ".log"));
         this.stopNote = new StopNote(stateDirectory, backend);
+        this.marker = new MaintenanceMarker(stateDirectory);
         this.overrides = new StartOverrides(data);
         this.journal = new SwapJournal(data);
     }
@@ -133,7 +136,7 @@ public final class LocalServer {
 
     /// Whether it was pgwatchdog that shut the server down last, in order to start it again.
     public boolean awaitsRestart() {
-        return stopNote.exists();
+        return stopNote.exists() || (!restarting && marker.hasRestart(name));
     }
 
     /// Whether it is a former primary that has been kept from the archive and from streaming replication since.
@@ -201,9 +204,21 @@ public final class LocalServer {
         start(mayResume, List.of());
     }
 
-    /// Restarts a primary as a primary. It must not be fenced meanwhile.
+    /// Restarts a primary as a primary. If it is fenced and its permit expires meanwhile, it may start as a standby. After a
+    /// failure or an interruption it [#awaitsRestart].
     public void restartAsPrimary() throws IOException {
-        Shutdown.stop(data, STOP_MAX);
+        restarting = true;
+        try {
+            marker.beginRestart(name);
+            Shutdown.stop(data, STOP_MAX);
+            startAsConfigured();
+            marker.endRestart(name);
+        } finally {
+            restarting = false;
+        }
+    }
+
+    void startAsConfigured() throws IOException {
         Optional<String> failure = attemptStart();
         if (failure.isPresent()) {
             throw new IOException(failure.get());
@@ -298,10 +313,11 @@ public final class LocalServer {
 
     /// Removes what only the start needed, whoever has started the server. It must be running.
     public void tidyAfterStart() throws IOException {
-        if (!(stopNote.exists() || overrides.exist()) || !data.runs() || data.isShuttingDown()) {
+        if (!(awaitsRestart() || overrides.exist()) || !data.runs() || data.isShuttingDown()) {
             return;
         }
         stopNote.remove();
+        marker.endRestart(name);
         overrides.removeAllButIsolation();
     }
 

@@ -65,6 +65,22 @@ class PrimaryFenceScriptTest {
         assertThat(new DataDirectory(data).isHeldBack()).isTrue();
     }
 
+    @Test
+    void aPlannedRestartNeedsThePermit() throws Exception {
+        var marker = new MaintenanceMarker(state);
+        list.add(new DataDirectory(data), ServerList.Last.PRIMARY);
+        marker.beginRestart("backend-0");
+        assertThat(marker.exists()).as("maintenance mode").isFalse();
+
+        permit(clock.sinceBoot() + 60 * SECOND);
+        beforeStart();
+        assertThat(new DataDirectory(data).isMarkedStandby()).isFalse();
+
+        permit(0);
+        beforeStart();
+        assertThat(new DataDirectory(data).isHeldBack()).isTrue();
+    }
+
     /// The permit is of the host: meanwhile another server may have been promoted.
     @Test
     void aPermitThatCameAfterTheLastOneHadEndedDoesNotCount() throws Exception {

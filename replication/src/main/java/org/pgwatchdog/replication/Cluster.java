@@ -65,6 +65,16 @@ public interface Cluster {
         return Reply.failed(-1, "this command needs the running pgwatchdog");
     }
 
+    /// Runs the leader's part of a restart of this primary, while new client connections wait.
+    default Reply leadRestart(int backend, Supplier<Reply> step) {
+        return inMaintenance(step);
+    }
+
+    /// Runs a restart of this host's primary. The nodes do not vote for its failover as long as they hear from this node.
+    default Reply announceRestart(int backend, Supplier<Reply> step) {
+        return step.get();
+    }
+
     /// All nodes and the witness store, whether they can be reached or not, always in the same order.
     default List<RecordMember> recordMembers() {
         return List.of();

@@ -244,6 +244,7 @@ final class Database implements AutoCloseable {
                         BEGIN_MAINTENANCE,
                         END_MAINTENANCE,
                         RESTART,
+                        EXPECT_RESTART,
                         RESTART_PRIMARY ->
                         throw StepFailure.of(
                                 "no pgwatchdog on the host of backend "

@@ -231,7 +231,8 @@ final class Databases implements AutoCloseable {
             return Reply.failed(order.backend(), MaintenanceMode.OBSTACLE);
         }
         if (order.kind() == Order.Kind.RESTART && isHere(order.backend())) {
-            return keeper.complete(new Restarts(this, cluster).here(database, keeper));
+            return keeper.complete(
+                    new Restarts(this, cluster).here(database, keeper, order.forced()));
         }
         boolean isOperators =
                 order.kind() == Order.Kind.REJOIN

@@ -9,7 +9,7 @@ import java.util.Objects;
 /// @param backend the backend that the command applies to; negative if none
 /// @param other a second argument, whose meaning depends on the kind; negative if none
 /// @param slot for [Kind#DROP_SLOT]
-/// @param forced for [Kind#REPLACE_PRIMARY], and for maintenance mode
+/// @param forced for [Kind#REPLACE_PRIMARY] and [Kind#RESTART], and for maintenance mode
 public record Order(Kind kind, int backend, int other, String slot, boolean forced) {
     /// What is asked for. Their names are in packets: they stay.
     public enum Kind {
@@ -52,12 +52,15 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         END_MAINTENANCE(60),
         /// Report with the settings that a restart would apply. The text of the reply lists the parameters that would change.
         SETTINGS(30),
-        /// Restart without a change of the role. A standby is detached meanwhile. A primary requires maintenance mode.
+        /// Restart without a change of the role. A standby is detached meanwhile. A primary is restarted only if the
+        /// order is forced, or in maintenance mode.
         RESTART(400),
-        /// To the leader: restart this primary without a switchover, in maintenance mode.
+        /// To the leader: restart this primary without a switchover.
         RESTART_PRIMARY(600),
         /// Report, and try to connect to the port of the other backend. The text of the reply is empty if that succeeds.
-        TRY_PORT(3);
+        TRY_PORT(3),
+        /// To every node: this primary is being restarted, so do not vote for its failover during the next seconds.
+        EXPECT_RESTART(2);
 
         private final int seconds;
 

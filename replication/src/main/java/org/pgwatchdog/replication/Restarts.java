@@ -73,21 +73,38 @@ record Restarts(Databases databases, Cluster cluster) {
     }
 
     /// Restarts a server of this host.
-    Reply here(Database database, Keeper keeper) {
+    ///
+    /// @param asPrimary whether the sender expects it to be the primary
+    Reply here(Database database, Keeper keeper, boolean asPrimary) {
         int backend = database.member().backend();
         try {
-            if (!database.report().is(Report.State.PRIMARY)) {
-                restartStandby(database, keeper);
-            } else if (cluster.isInMaintenance()) {
-                database.change(() -> database.server().restartAsPrimary());
-            } else {
+            boolean isPrimary = database.report().is(Report.State.PRIMARY);
+            if (isPrimary && (asPrimary || cluster.isInMaintenance())) {
+                Reply _ =
+                        cluster.announceRestart(backend, () -> restartPrimary(database)).orThrow();
+            } else if (isPrimary) {
                 throw StepFailure.of("backend " + backend + " has become the primary");
+            } else if (asPrimary) {
+                throw StepFailure.of("backend " + backend + " is no longer the primary");
+            } else {
+                restartStandby(database, keeper);
             }
         } catch (StepFailure e) {
             return Reply.failed(backend, e.trouble());
         }
         cluster.tell(false, "backend " + backend + " is restarted at an operator's request");
         return Reply.of(database.report());
+    }
+
+    private static Reply restartPrimary(Database database) {
+        try {
+            database.change(() -> database.server().restartAsPrimary());
+        } catch (StepFailure e) {
+            return Reply.failed(database.member().backend(), e.trouble());
+        }
+        // The state of a primary is unknown until it accepts connections.
+        boolean _ = Polling.until(RETURN, () -> !database.report().is(Report.State.UNKNOWN));
+        return Reply.done(database.member().backend(), "");
     }
 
     private void restartStandby(Database database, Keeper keeper) throws StepFailure {
@@ -122,8 +139,8 @@ record Restarts(Databases databases, Cluster cluster) {
         }
     }
 
-    /// Restarts the primary without a switchover. Runs on the leader. If the server does not start, the end of maintenance mode
-    /// lets a standby take over.
+    /// Restarts the primary without a switchover. Runs on the leader. The server stays fenced and keeps its permit, so a
+    /// standby takes over if it does not start or if its host is lost.
     Reply ofPrimary(int backend) throws StepFailure {
         if (cluster.isInMaintenance()) {
             throw StepFailure.of(MaintenanceMode.OBSTACLE);
@@ -133,17 +150,28 @@ record Restarts(Databases databases, Cluster cluster) {
         }
         // Clients would otherwise wait for this work during the shutdown.
         Reply _ = databases.send(Order.of(Order.Kind.CHECKPOINT, backend)).orThrow();
-        return cluster.inMaintenance(() -> {
-            Reply reply = databases.send(Order.of(Order.Kind.RESTART, backend));
-            return !reply.succeeded() || Polling.until(RETURN, () -> serves(backend))
-                    ? reply
-                    : Reply.failed(
-                            backend,
-                            "backend " + backend + " does not accept writes after its restart");
-        });
+        return cluster.leadRestart(backend, () -> restartAndWait(backend));
     }
 
-    /// The health checks may have detached it during the restart.
+    private Reply restartAndWait(int backend) {
+        Reply reply = databases.send(new Order(Order.Kind.RESTART, backend, -1, "", true));
+        if (!reply.succeeded()) {
+            return reply;
+        }
+        boolean _ = Polling.until(RETURN, () -> isReplaced(backend) || serves(backend));
+        return !isReplaced(backend) && serves(backend)
+                ? reply
+                : Reply.failed(
+                        backend,
+                        "backend " + backend + " does not accept writes after its restart");
+    }
+
+    private boolean isReplaced(int backend) {
+        int primary = cluster.view().primary();
+        return primary >= 0 && primary != backend;
+    }
+
+    /// Nodes of an earlier release may have detached it during the restart.
     private boolean serves(int backend) {
         if (!databases.look(backend).is(Report.State.PRIMARY)) {
             return false;

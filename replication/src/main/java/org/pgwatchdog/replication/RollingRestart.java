@@ -117,7 +117,7 @@ public final class RollingRestart {
                     "all servers are restarted; backend " + successor + " is the primary now");
         }
         progress.accept("restarting backend " + primary + ", the primary");
-        Reply _ = node.apply(Order.of(Order.Kind.RESTART_PRIMARY, primary)).orThrow();
+        restart(Order.Kind.RESTART_PRIMARY, primary);
         awaitStandbys(primary);
         if (!plan.lowered().isEmpty()) {
             restartStandbys(primary);
@@ -130,16 +130,17 @@ public final class RollingRestart {
         for (int backend : backends) {
             if (backend != primary) {
                 progress.accept("restarting backend " + backend + ", a standby");
-                Reply reply = node.apply(Order.of(Order.Kind.RESTART, backend));
-                if (!reply.succeeded()) {
-                    throw StepFailure.of(
-                            "the restart has stopped at backend "
-                                    + backend
-                                    + ": "
-                                    + reply.failure());
-                }
+                restart(Order.Kind.RESTART, backend);
                 awaitStandby(backend, primary);
             }
+        }
+    }
+
+    private void restart(Order.Kind kind, int backend) throws StepFailure {
+        Reply reply = node.apply(Order.of(kind, backend));
+        if (!reply.succeeded()) {
+            throw StepFailure.of(
+                    "the restart has stopped at backend " + backend + ": " + reply.failure());
         }
     }
 

@@ -74,7 +74,7 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
                     condition.copyOrdered() ? Report.State.AWAITS_COPY : Report.State.EMPTY);
         }
         ControlFile control = condition.control().get();
-        Report.State state = stateOf(condition, control, server.awaitsRestart());
+        Report.State state = stateOf(condition, control, server);
         Report report =
                 new Report(
                         questions.backend(),
@@ -165,7 +165,7 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
     }
 
     private static Report.State stateOf(
-            LocalServer.Condition condition, ControlFile control, boolean awaitsRestart) {
+            LocalServer.Condition condition, ControlFile control, LocalServer server) {
         if (condition.copyOrdered()) {
             return Report.State.AWAITS_COPY;
         }
@@ -176,9 +176,9 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
             case PRIMARY -> Report.State.UNKNOWN;
             case STANDBY -> Report.State.STARTING;
             case STOPPED ->
-                    control.isShutDown() && !awaitsRestart
+                    control.isShutDown() && !server.awaitsRestart()
                             ? Report.State.STOPPED
-                            : condition.marked() || awaitsRestart
+                            : condition.marked() || server.awaitsRestart()
                                     ? Report.State.CRASHED_STANDBY
                                     : Report.State.CRASHED_PRIMARY;
         };

@@ -47,12 +47,22 @@ class RollingRestartTest {
                         .isEqualTo("50\n5");
             }
             assertThat(trio.attached).hasSize(3);
-            assertThat(trio.maintenance).isFalse();
+            assertThat(trio.server(0).awaitsRestart()).isFalse();
 
             configure(trio, "012", "shared_preload_libraries = 'not_installed'");
             assertThat(restart(trio, false).failure().toString())
                     .contains("stopped at backend 1", "not_installed");
             trio.sql(0, "INSERT INTO written VALUES (1)");
+
+            assertThat(
+                            trio.leader()
+                                    .carryOut(Order.of(Order.Kind.RESTART_PRIMARY, 0))
+                                    .failure()
+                                    .cause())
+                    .contains("not_installed");
+            assertThat(trio.server(0).awaitsRestart()).as("for the next process").isTrue();
+            configure(trio, "012", "shared_preload_libraries = ''");
+            trio.until("the start of backend 0", () -> trio.report(0).answers());
         }
     }
 

@@ -461,13 +461,8 @@ final class Trio implements AutoCloseable {
         }
 
         @Override
-        public Reply inMaintenance(Supplier<Reply> step) {
-            maintenance = true;
-            try {
-                return step.get();
-            } finally {
-                maintenance = false;
-            }
+        public Reply leadRestart(int backend, Supplier<Reply> step) {
+            return step.get();
         }
 
         @Override

@@ -27,6 +27,7 @@ import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.ClusterCommand;
 import org.pgwatchdog.core.message.FailoverOperation;
+import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.FailoverResult;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.ClusterSnapshot;
@@ -96,7 +97,7 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
                         settings.replication().managed()
                                 ? Optional.of(this::prepare)
                                 : Optional.empty(),
-                        new CoreLink(node, ledger),
+                        new CoreLink(node, ledger, this::withdrawDuringRestart),
                         node.clock(),
                         settings.bridge().pollInterval());
         this.replication =
@@ -127,6 +128,15 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
                                                 new PoolNodes(parts.pcp()),
                                                 node.snapshot()),
                                         () -> toolsOf(pool)));
+    }
+
+    /// The vote is withdrawn and not delayed, because a failure during the restart says nothing about the time after it.
+    private boolean withdrawDuringRestart(FailoverRequest request) {
+        boolean postponed = replication.filter(it -> it.postpones(request)).isPresent();
+        if (postponed) {
+            bridge.offer(new BridgeEvent.BackendAnswers(request.backendIds().getFirst()));
+        }
+        return postponed;
     }
 
     private HookAccess.Ending prepare(BackendChange change) {

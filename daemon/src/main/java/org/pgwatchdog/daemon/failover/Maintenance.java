@@ -86,7 +86,7 @@ public final class Maintenance {
     ///
     /// @param forced whether to leave out the nodes that cannot be reached
     Reply setEverywhere(boolean wanted, boolean forced) {
-        Set<NodeId> besidePrimary = cluster.nodesBeside(cluster.view().primary());
+        Set<NodeId> besidePrimary = cluster.besidePrimary();
         List<NodeId> nodes = new ArrayList<>(cluster.nodes());
         nodes.sort(Comparator.comparing(id -> besidePrimary.contains(id) == wanted));
         List<NodeId> missing = nodes.stream().filter(id -> !cluster.isReachable(id)).toList();

@@ -14,6 +14,7 @@ import org.pgwatchdog.bridge.engine.BackendChange;
 import org.pgwatchdog.bridge.pool.HookAccess;
 import org.pgwatchdog.bridge.pool.PoolBridge;
 import org.pgwatchdog.bridge.pool.ReplicationAccess;
+import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.record.RecordMembers;
@@ -100,6 +101,9 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
     }
 
     private Optional<Reply> answer(Order order) {
+        if (order.kind() == Order.Kind.EXPECT_RESTART) {
+            return Optional.of(cluster.restarts().receive(order.backend()));
+        }
         return order.kind().isOfMaintenance()
                 ? Optional.of(maintenance().setHere(order.kind() == Order.Kind.BEGIN_MAINTENANCE))
                 : replication.answer(order);
@@ -123,6 +127,11 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
     /// The nodes on the host of this backend.
     public Set<NodeId> nodesBeside(int backend) {
         return cluster.nodesBeside(backend);
+    }
+
+    /// Whether this request is a vote against a primary that is being restarted on purpose. Returns at once.
+    public boolean postpones(FailoverRequest request) {
+        return cluster.restarts().postpones(request);
     }
 
     public Maintenance maintenance() {

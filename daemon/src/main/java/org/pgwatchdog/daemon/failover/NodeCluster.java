@@ -44,7 +44,7 @@ import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.RecordCopy;
 
 /// The cluster of watchdogs, as replication sees it from a running node. Thread-safe.
-final class NodeCluster implements Cluster {
+final class NodeCluster implements Cluster, Nodes {
     private static final String CODE = "REPLICATION";
 
     /// How long it is believed which nodes are on a backend's host. A failover must not wait for a name server.
@@ -65,6 +65,7 @@ final class NodeCluster implements Cluster {
     private final ClientHold clients;
     private final ClusterObstacles obstacles;
     private final Maintenance maintenance;
+    private final RestartNotices restarts = new RestartNotices(this, System::nanoTime);
     private final Map<Integer, Beside> beside = new ConcurrentHashMap<>();
 
     private volatile Optional<EvidenceSource> evidence = Optional.empty();
@@ -230,10 +231,8 @@ final class NodeCluster implements Cluster {
         return unanswered;
     }
 
-    /// Sends an order to one other node.
-    ///
-    /// @return empty if that node is not responsible for it
-    Optional<Reply> ask(NodeId id, Order order) {
+    @Override
+    public Optional<Reply> ask(NodeId id, Order order) {
         try {
             return exchange(id, order);
         } catch (IOException e) {
@@ -263,20 +262,26 @@ final class NodeCluster implements Cluster {
         }
     }
 
-    /// All configured nodes, including this one.
-    List<NodeId> nodes() {
+    @Override
+    public Set<NodeId> besidePrimary() {
+        return nodesBeside(view().primary());
+    }
+
+    @Override
+    public List<NodeId> nodes() {
         return Stream.concat(
                         Stream.of(settings.cluster().localId()),
                         settings.cluster().remotes().stream().map(one -> one.id()))
                 .toList();
     }
 
-    boolean isLocal(NodeId id) {
+    @Override
+    public boolean isLocal(NodeId id) {
         return id.equals(settings.cluster().localId());
     }
 
-    /// Whether this node can send orders to that one now.
-    boolean isReachable(NodeId id) {
+    @Override
+    public boolean isReachable(NodeId id) {
         return isLocal(id)
                 || snapshot()
                         .flatMap(now -> now.node(id.value()))
@@ -322,6 +327,30 @@ final class NodeCluster implements Cluster {
         return refusal;
     }
 
+    RestartNotices restarts() {
+        return restarts;
+    }
+
+    /// Only maintenance mode keeps the nodes of an earlier release from replacing the primary.
+    @Override
+    public Reply leadRestart(int backend, Supplier<Reply> step) {
+        return restarts.begin(backend) ? holdingClients(step) : inMaintenance(step);
+    }
+
+    @Override
+    public Reply announceRestart(int backend, Supplier<Reply> step) {
+        return restarts.repeatDuring(backend, step);
+    }
+
+    private Reply holdingClients(Supplier<Reply> step) {
+        clients.holdAfterLogins(SWITCHOVER_HOLD);
+        try {
+            return step.get();
+        } finally {
+            clients.releaseWithin(Duration.ZERO);
+        }
+    }
+
     @Override
     public Reply inMaintenance(Supplier<Reply> step) {
         if (!nodes().stream().allMatch(this::isReachable)) {
@@ -331,12 +360,7 @@ final class NodeCluster implements Cluster {
         }
         Reply result = maintenance.setEverywhere(true, false);
         if (result.succeeded()) {
-            clients.holdAfterLogins(SWITCHOVER_HOLD);
-            try {
-                result = step.get();
-            } finally {
-                clients.releaseWithin(Duration.ZERO);
-            }
+            result = holdingClients(step);
         }
         Reply ended = maintenance.setEverywhere(false, false);
         return result.succeeded() && !ended.succeeded()

@@ -25,7 +25,15 @@ public final class OrderJson {
                     .registerTypeAdapter(Details.Flag.class, orElse(Details.Flag.UNKNOWN))
                     .create();
 
+    /// Other releases recognize this text, so it must not change.
+    private static final String UNKNOWN = "this version knows no such ";
+
     private OrderJson() {}
+
+    /// Whether this reply comes from an earlier release, which lacks the kind of the order.
+    static boolean isNotUnderstood(Reply reply) {
+        return reply.failure().cause().startsWith(UNKNOWN);
+    }
 
     /// A later release may have more values.
     private static <E extends Enum<E>> JsonDeserializer<E> orElse(E unknown) {
@@ -80,8 +88,7 @@ public final class OrderJson {
             return Objects.requireNonNull(GSON.fromJson(json, type));
         } catch (RuntimeException wrong) { // Gson wraps what a record's constructor throws.
             throw new IllegalArgumentException(
-                    "this version knows no such " + type.getSimpleName().toLowerCase(Locale.ROOT),
-                    wrong);
+                    UNKNOWN + type.getSimpleName().toLowerCase(Locale.ROOT), wrong);
         }
     }
 }

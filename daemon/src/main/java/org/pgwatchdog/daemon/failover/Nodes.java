@@ -1,0 +1,38 @@
+package org.pgwatchdog.daemon.failover;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.replication.Order;
+import org.pgwatchdog.replication.Reply;
+
+/// The nodes of the cluster, for orders that apply to a node and not to a database. Thread-safe; blocks, with a limit.
+interface Nodes {
+    /// All configured nodes, including this one.
+    List<NodeId> nodes();
+
+    /// The nodes on the primary's host.
+    Set<NodeId> besidePrimary();
+
+    boolean isLocal(NodeId id);
+
+    /// Whether this node can send orders to that one now.
+    boolean isReachable(NodeId id);
+
+    /// Sends an order to one other node.
+    ///
+    /// @return empty if that node is not responsible for it
+    Optional<Reply> ask(NodeId id, Order order);
+
+    /// Writes a line into the log and the events.
+    void tell(boolean warning, String text);
+
+    /// Sends an order to all other nodes that can be reached, and returns the replies of those that are responsible for it.
+    default List<Reply> askOthers(Order order) {
+        return nodes().stream()
+                .filter(id -> !isLocal(id) && isReachable(id))
+                .flatMap(id -> ask(id, order).stream())
+                .toList();
+    }
+}
