@@ -163,6 +163,29 @@ start_unless_set_back() {
     hold_back "$data"
 }
 
+is_disabled() {
+    # With --root, systemctl reads the unit files itself. Otherwise this user would need D-Bus, which minimal hosts lack.
+    case $(systemctl --root=/ is-enabled pgwatchdog.service 2>/dev/null) in
+        disabled | masked) return 0 ;;
+    esac
+    return 1
+}
+
+# The other nodes may have ended maintenance mode and promoted a standby while this host was down (MaintenanceMarker).
+# A start as a standby would be safe too, but would empty the unlogged tables and require a promotion.
+defer_primary_after_boot() {
+    case $(cat "$state/maintenance" 2>/dev/null) in
+        "" | "$(cat /proc/sys/kernel/random/boot_id)") return ;;
+    esac
+    if [ ! -e "$state/manage-replication" ] || [ -e "$data/standby.signal" ] || is_disabled; then
+        return
+    fi
+    grep -qsxF "$data" "$state/maintenance.deferred" || printf '%s\n' "$data" >>"$state/maintenance.deferred"
+    echo "this host has booted in maintenance mode: pgwatchdog starts PostgreSQL when it has asked the other nodes"
+    echo "if they cannot be reached and no other server is the primary, run: pgwatchdog maintenance on --force"
+    exit 1
+}
+
 # Has the server start as a standby unless it may be the primary.
 choose_role() {
     if cat "$state"/backend-*.rewinding 2>/dev/null | grep -qxF "$data"; then
@@ -170,6 +193,7 @@ choose_role() {
         exit 1
     fi
     if [ -e "$state/maintenance" ] && ! grep -qs '^restart ' "$state/maintenance"; then
+        defer_primary_after_boot
         echo "pgwatchdog is in maintenance mode: PostgreSQL starts as it is configured"
         start_unless_set_back
         return
@@ -198,13 +222,10 @@ choose_role() {
     elif ! is_listed "former $data"; then
         exit 0
     fi
-    # With --root, systemctl reads the unit files itself. Otherwise this user would need D-Bus, which minimal hosts lack.
-    case $(systemctl --root=/ is-enabled pgwatchdog.service 2>/dev/null) in
-        disabled | masked)
-            echo "pgwatchdog is disabled: PostgreSQL starts as a primary, even if another server is the primary now"
-            exit 0
-            ;;
-    esac
+    if is_disabled; then
+        echo "pgwatchdog is disabled: PostgreSQL starts as a primary, even if another server is the primary now"
+        exit 0
+    fi
     echo "PostgreSQL starts as a standby, until pgwatchdog has verified that no other server has replaced it"
     hold_back "$data"
 }
