@@ -218,6 +218,12 @@ public final class LocalServer {
         }
     }
 
+    /// Marks the stopped server as one that [#awaitsRestart] and may become the primary again.
+    void orderStartHeldBack() throws IOException {
+        data.holdBack();
+        stopNote.write(data);
+    }
+
     void startAsConfigured() throws IOException {
         Optional<String> failure = attemptStart();
         if (failure.isPresent()) {

@@ -97,7 +97,7 @@ final class PermitFile {
         return new PermitFile(new RandomAccessFile(directory.resolve(NAME).toFile(), "rw"), end);
     }
 
-    private static byte[] boot() throws IOException {
+    static byte[] boot() throws IOException {
         return Files.readString(BOOT_ID, StandardCharsets.US_ASCII)
                 .strip()
                 .getBytes(StandardCharsets.US_ASCII);

@@ -81,6 +81,24 @@ class PrimaryFenceScriptTest {
         assertThat(new DataDirectory(data).isHeldBack()).isTrue();
     }
 
+    @Test
+    void afterABootInMaintenanceModeAPrimaryStartsOnlyIfTheModeIsConfirmed() throws Exception {
+        var marker = new MaintenanceMarker(state);
+        var server = new LocalServer(0, data, state);
+        Files.setOwner(state, Files.getOwner(data));
+        StandbyStart.setManaged(state, true);
+        Files.writeString(state.resolve("maintenance"), "an-earlier-boot\n");
+        beforeStart(1);
+
+        marker.set(true);
+        beforeStart();
+        assertThat(server.data().isMarkedStandby()).isFalse();
+
+        marker.holdBackDeferred(List.of(server));
+        assertThat(server.data().isHeldBack()).isTrue();
+        assertThat(server.awaitsRestart()).isTrue();
+    }
+
     /// The permit is of the host: meanwhile another server may have been promoted.
     @Test
     void aPermitThatCameAfterTheLastOneHadEndedDoesNotCount() throws Exception {
@@ -259,6 +277,10 @@ class PrimaryFenceScriptTest {
     }
 
     private void beforeStart() throws Exception {
+        beforeStart(0);
+    }
+
+    private void beforeStart(int exitCode) throws Exception {
         Path script = state.resolve(GuardProcess.SCRIPT);
         try (var text = GuardProcess.class.getResourceAsStream(GuardProcess.SCRIPT)) {
             Files.copy(text, script, StandardCopyOption.REPLACE_EXISTING);
@@ -273,6 +295,6 @@ class PrimaryFenceScriptTest {
         words.addAll(List.of(state.toString(), data.toString()));
         Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
+        assertThat(process.waitFor()).as(said).isEqualTo(exitCode);
     }
 }

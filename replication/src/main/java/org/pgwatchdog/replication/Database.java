@@ -245,6 +245,7 @@ final class Database implements AutoCloseable {
                         END_MAINTENANCE,
                         RESTART,
                         EXPECT_RESTART,
+                        MAINTENANCE_STATE,
                         RESTART_PRIMARY ->
                         throw StepFailure.of(
                                 "no pgwatchdog on the host of backend "

@@ -46,7 +46,8 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         LEAVE(240),
         /// To the leader: say in the text of the reply why no standby has been promoted.
         VACANCY(1),
-        /// Turn maintenance mode on. An operator's order applies to all nodes, and a node's order to its receiver.
+        /// Turn maintenance mode on. An operator's order applies to all nodes, and a node's order to its receiver. The
+        /// other number is then the generation of the mode.
         BEGIN_MAINTENANCE(60),
         /// Turn maintenance mode off, in the same way.
         END_MAINTENANCE(60),
@@ -60,7 +61,9 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         /// Report, and try to connect to the port of the other backend. The text of the reply is empty if that succeeds.
         TRY_PORT(3),
         /// To every node: this primary is being restarted, so do not vote for its failover during the next seconds.
-        EXPECT_RESTART(2);
+        EXPECT_RESTART(2),
+        /// To any node: report maintenance mode. The reply is busy if the mode is on, and its bytes are the mode's generation.
+        MAINTENANCE_STATE(2);
 
         private final int seconds;
 

@@ -1,23 +1,42 @@
 package org.pgwatchdog.daemon.failover;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.MaintenanceMarker;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.rules.WalHistory;
 
 /// Turns maintenance mode on and off, on this node and in the cluster. Thread-safe; the changes block, with a limit.
 ///
 /// A node in this mode neither fences nor promotes. The primary's node therefore enters the mode last and leaves it first.
 /// Otherwise it could be unfenced while the other nodes are still willing to promote a standby.
+///
+/// Each end of the mode increments a *generation*. A node that was absent at that time sees the higher generation of the others
+/// when it returns, and leaves the mode.
 public final class Maintenance {
+    /// How often a node in the mode asks the others.
+    private static final Duration COMPARISON = Duration.ofSeconds(1);
+
     private final MaintenanceMarker marker;
-    private final NodeCluster cluster;
+    private final Collection<LocalServer> servers;
+    private final Nodes cluster;
+    private final PeriodicWatch watch =
+            new PeriodicWatch("maintenance", this::compareWithOthers, COMPARISON);
+    private boolean started;
+    private String lastFailure = "";
+    private volatile int generation;
     private volatile boolean on;
     private volatile Optional<Fencing> fencing = Optional.empty();
 
@@ -32,7 +51,9 @@ public final class Maintenance {
         void resumeFencing();
     }
 
-    Maintenance(MaintenanceMarker marker, NodeCluster cluster) {
+    Maintenance(MaintenanceMarker marker, Collection<LocalServer> servers, Nodes cluster) {
+        this.servers = List.copyOf(servers);
+        this.generation = marker.generation();
         this.marker = marker;
         this.cluster = cluster;
         this.on = marker.exists();
@@ -47,25 +68,119 @@ public final class Maintenance {
         return on;
     }
 
-    /// Changes the mode of this node alone.
-    synchronized Reply setHere(boolean wanted) {
-        if (wanted == on) {
-            return Reply.done(-1, "");
+    /// Call this after fencing has started.
+    synchronized void start() {
+        started = true;
+        watch.runIf(on);
+    }
+
+    void close() {
+        watch.close();
+    }
+
+    /// Carries out a node's order about the mode of this node.
+    Reply answer(Order order) {
+        if (order.kind() == Order.Kind.MAINTENANCE_STATE) {
+            boolean isOn = on;
+            return new Reply(
+                    Trouble.NONE, "", Report.unknown(-1), WalHistory.NONE, generation, isOn);
         }
-        try {
-            if (wanted) {
-                begin();
-            } else {
-                marker.set(false);
-                fencing.ifPresent(Fencing::resumeFencing);
-                on = false;
+        boolean wanted = order.kind() == Order.Kind.BEGIN_MAINTENANCE;
+        if (order.other() >= 0) {
+            return setHere(wanted, order.other());
+        }
+        // A node of an earlier release sends no generation.
+        return setHere(wanted, wanted ? latestGeneration(states()) : generation + (on ? 1 : 0));
+    }
+
+    private List<Reply> states() {
+        return cluster.askOthers(Order.of(Order.Kind.MAINTENANCE_STATE, -1));
+    }
+
+    private int latestGeneration(List<Reply> states) {
+        return states.stream().mapToInt(one -> (int) one.bytes()).reduce(generation, Math::max);
+    }
+
+    /// Leaves the mode if the cluster has ended it. After a boot, lets the primary start once a majority is known to be in the
+    /// mode, because the remaining nodes cannot have promoted a standby.
+    void compareWithOthers() {
+        List<Reply> states = states();
+        long agreeing =
+                1
+                        + states.stream()
+                                .filter(one -> one.busy() || OrderJson.isNotUnderstood(one))
+                                .count();
+        synchronized (this) {
+            if (!on) {
+                return;
             }
+            int latest = latestGeneration(states);
+            Reply reply =
+                    latest > generation
+                            ? setHere(false, latest)
+                            : confirm(2 * agreeing > cluster.nodes().size());
+            String failure = reply.failure().toString();
+            if (!reply.succeeded() && !failure.equals(lastFailure)) {
+                cluster.tell(
+                        true,
+                        "this node could not apply the cluster's maintenance mode: " + failure);
+            }
+            lastFailure = failure;
+        }
+    }
+
+    private Reply confirm(boolean byMajority) {
+        try {
+            if (byMajority || marker.isOfThisBoot()) {
+                marker.set(true);
+                marker.startDeferred(servers);
+            }
+            return Reply.done(-1, "");
         } catch (IOException e) {
             return Reply.failed(-1, String.valueOf(e.getMessage()));
         }
-        cluster.tell(
-                wanted, "this node has " + (wanted ? "entered" : "left") + " maintenance mode");
-        return Reply.done(-1, "");
+    }
+
+    /// Changes the mode of this node alone.
+    private synchronized Reply setHere(boolean wanted, int newGeneration) {
+        try {
+            if (on && (!wanted || newGeneration > generation)) {
+                end();
+            }
+            advanceTo(newGeneration);
+            if (wanted && on) {
+                marker.set(true);
+            } else if (wanted) {
+                begin();
+                cluster.tell(true, "this node has entered maintenance mode");
+            }
+            return Reply.done(-1, "");
+        } catch (IOException e) {
+            return Reply.failed(-1, String.valueOf(e.getMessage()));
+        } finally {
+            watch.runIf(started && on);
+        }
+    }
+
+    /// A full disk must not keep the mode from ending. An absent node can learn the generation from any other node.
+    private void advanceTo(int newGeneration) {
+        if (newGeneration > generation) {
+            generation = newGeneration;
+            try {
+                marker.setGeneration(newGeneration);
+            } catch (IOException e) {
+                cluster.tell(
+                        true, "could not record the end of maintenance mode in state_dir: " + e);
+            }
+        }
+    }
+
+    private void end() throws IOException {
+        marker.holdBackDeferred(servers);
+        marker.set(false);
+        fencing.ifPresent(Fencing::resumeFencing);
+        on = false;
+        cluster.tell(false, "this node has left maintenance mode");
     }
 
     private void begin() throws IOException {
@@ -99,8 +214,13 @@ public final class Maintenance {
                             + " PostgreSQL is stopped on its host and add --force");
         }
         nodes.removeAll(missing);
+        int latest = latestGeneration(states());
+        Order order =
+                wanted
+                        ? Order.of(Order.Kind.BEGIN_MAINTENANCE, -1, latest)
+                        : Order.of(Order.Kind.END_MAINTENANCE, -1, latest + 1);
         for (NodeId id : nodes) {
-            Reply reply = set(id, wanted);
+            Reply reply = send(id, order);
             if (!reply.succeeded()) {
                 return Reply.failed(
                         -1,
@@ -116,18 +236,17 @@ public final class Maintenance {
                 wanted
                         ? "maintenance mode is on: pgwatchdog does not promote, start, stop, rewind or fence PostgreSQL"
                         : "maintenance mode is off";
-        return Reply.done(
-                -1,
-                missing.isEmpty()
-                        ? result
-                        : result + "\nrepeat this command when these nodes are back: " + missing);
+        String later =
+                wanted
+                        ? "\nrepeat this command when these nodes are back: "
+                        : "\nthese nodes leave the mode when they are back: ";
+        return Reply.done(-1, missing.isEmpty() ? result : result + later + missing);
     }
 
-    private Reply set(NodeId id, boolean wanted) {
-        Order.Kind kind = wanted ? Order.Kind.BEGIN_MAINTENANCE : Order.Kind.END_MAINTENANCE;
+    private Reply send(NodeId id, Order order) {
         // A node without manage_replication has no reply, and never promotes a server.
         return cluster.isLocal(id)
-                ? setHere(wanted)
-                : cluster.ask(id, Order.of(kind, -1)).orElse(Reply.done(-1, ""));
+                ? answer(order)
+                : cluster.ask(id, order).orElse(Reply.done(-1, ""));
     }
 }

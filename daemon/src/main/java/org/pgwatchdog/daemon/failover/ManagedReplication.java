@@ -72,6 +72,7 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
     public void start() {
         node.peers().answerBy(this::reply);
         replication.start();
+        maintenance().start();
     }
 
     /// The cluster has decided something about the backends, or one has died. Returns at once.
@@ -101,12 +102,12 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
     }
 
     private Optional<Reply> answer(Order order) {
-        if (order.kind() == Order.Kind.EXPECT_RESTART) {
-            return Optional.of(cluster.restarts().receive(order.backend()));
-        }
-        return order.kind().isOfMaintenance()
-                ? Optional.of(maintenance().setHere(order.kind() == Order.Kind.BEGIN_MAINTENANCE))
-                : replication.answer(order);
+        return switch (order.kind()) {
+            case EXPECT_RESTART -> Optional.of(cluster.restarts().receive(order.backend()));
+            case BEGIN_MAINTENANCE, END_MAINTENANCE, MAINTENANCE_STATE ->
+                    Optional.of(maintenance().answer(order));
+            default -> replication.answer(order);
+        };
     }
 
     /// Bases the prediction and the choice of a successor on this evidence.
@@ -192,6 +193,7 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
 
     @Override
     public void close() {
+        maintenance().close();
         replication.close();
     }
 }

@@ -83,7 +83,10 @@ final class NodeCluster implements Cluster, Nodes {
         this.node = node;
         this.bridge = bridge;
         this.maintenance =
-                new Maintenance(new MaintenanceMarker(settings.control().stateDirectory()), this);
+                new Maintenance(
+                        new MaintenanceMarker(settings.control().stateDirectory()),
+                        ReplicationWiring.serversOf(settings).values(),
+                        this);
     }
 
     /// The cluster, if this node has a leader with a quorum, which knows the state of the backends.

@@ -50,7 +50,7 @@ final class MaintenanceCommand extends CommandGroup {
                 description =
                         "End the mode even if there is no primary, and skip nodes that cannot be"
                                 + " reached. PostgreSQL must be stopped on their hosts, because it"
-                                + " is not fenced there.")
+                                + " is not fenced there until they rejoin the cluster.")
         private boolean force;
 
         @Override

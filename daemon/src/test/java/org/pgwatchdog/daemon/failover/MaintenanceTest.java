@@ -1,0 +1,107 @@
+package org.pgwatchdog.daemon.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.database.MaintenanceMarker;
+import org.pgwatchdog.replication.Order;
+import org.pgwatchdog.replication.Reply;
+
+/// Three nodes in maintenance mode, of which node 0 then loses power.
+class MaintenanceTest {
+    @TempDir Path home;
+
+    private final Map<Integer, Function<Order, Reply>> running = new ConcurrentHashMap<>();
+    private Maintenance survivor;
+
+    @BeforeEach
+    void loseNodeZeroInMaintenanceMode() throws IOException {
+        boot(0);
+        boot(2);
+        survivor = boot(1);
+        assertThat(survivor.setEverywhere(true, false).succeeded()).isTrue();
+        running.remove(0);
+    }
+
+    private MaintenanceMarker marker(int id) throws IOException {
+        return new MaintenanceMarker(Files.createDirectories(home.resolve("node" + id)));
+    }
+
+    private Maintenance boot(int id) throws IOException {
+        if (marker(id).exists()) {
+            Files.writeString(
+                    marker(id).stateDirectory().resolve("maintenance"), "an-earlier-boot");
+        }
+        var node = new Maintenance(marker(id), List.of(), new ThreeNodes(id, running));
+        running.put(id, node::answer);
+        node.compareWithOthers();
+        return node;
+    }
+
+    @Test
+    void aNodeThatMissedTheEndLeavesTheModeEvenAfterAllHostsHaveBooted() throws IOException {
+        assertThat(survivor.setEverywhere(false, false).succeeded()).isFalse();
+        assertThat(survivor.setEverywhere(false, true).succeeded()).isTrue();
+        running.clear();
+
+        Maintenance returned = boot(0);
+        assertThat(marker(0).isOfThisBoot()).as("its primary may start").isFalse();
+        boot(2);
+        returned.compareWithOthers();
+
+        assertThat(returned.isOn()).isFalse();
+        assertThat(marker(0).exists()).isFalse();
+    }
+
+    @Test
+    void aLaterMaintenanceDoesNotConfirmAnEarlierOne() throws IOException {
+        assertThat(survivor.setEverywhere(false, true).succeeded()).isTrue();
+        assertThat(survivor.setEverywhere(true, true).succeeded()).isTrue();
+
+        assertThat(boot(0).isOn()).isFalse();
+        survivor.compareWithOthers();
+        assertThat(survivor.isOn()).isTrue();
+    }
+
+    @Test
+    void theModeLastsAcrossABoot() throws IOException {
+        assertThat(boot(0).isOn()).isTrue();
+        assertThat(marker(0).isOfThisBoot()).isTrue();
+    }
+
+    @Test
+    void theModeLastsAcrossABootAmongNodesOfAnEarlierRelease() throws IOException {
+        running.replaceAll((_, _) -> _ -> ThreeNodes.NOT_UNDERSTOOD);
+
+        assertThat(boot(0).isOn()).isTrue();
+        assertThat(marker(0).isOfThisBoot()).isTrue();
+    }
+
+    @Test
+    void anOperatorCanConfirmTheModeOnAHostThatIsAlone() throws IOException {
+        running.clear();
+
+        assertThat(boot(0).setEverywhere(true, true).succeeded()).isTrue();
+        assertThat(marker(0).isOfThisBoot()).isTrue();
+    }
+
+    @Test
+    void anInterruptedEndIsCompleted() throws IOException {
+        Maintenance first = boot(0);
+        running.put(1, _ -> Reply.failed(-1, "node 1 does not answer"));
+        assertThat(first.setEverywhere(false, false).succeeded()).isFalse();
+
+        survivor.compareWithOthers();
+
+        assertThat(survivor.isOn()).isFalse();
+    }
+}
