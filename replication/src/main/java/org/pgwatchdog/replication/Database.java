@@ -224,6 +224,11 @@ final class Database implements AutoCloseable {
                 case SETTINGS -> {
                     return Restarts.settings(this, sql);
                 }
+                case LIST_UNLOGGED -> {
+                    return Reply.done(
+                                    member.backend(), new UnloggedData(this::sessionIn).describe())
+                            .with(report());
+                }
                 case ADMIT -> makeSlots(List.of(plan.member(order.other()).backend()));
                 case DROP_SLOT -> dropSlot(order.slot());
                 case DEMOTE -> change(this::demote);
@@ -483,6 +488,21 @@ final class Database implements AutoCloseable {
                 askSlowly("SELECT sum(pg_database_size(oid)) FROM pg_database")
                         .getFirst()
                         .getFirst());
+    }
+
+    private Sql sessionIn(String database) {
+        List<LoginTarget> ways =
+                logins().stream()
+                        .map(way ->
+                                new LoginTarget(
+                                        way.host(),
+                                        way.port(),
+                                        database,
+                                        way.user(),
+                                        way.password(),
+                                        way.applicationName()))
+                        .toList();
+        return new Sql(() -> ways, false);
     }
 
     /// Uses a session of its own, so that neither reports nor another slow query wait for it.

@@ -204,6 +204,12 @@ public final class Replication implements AutoCloseable {
         if (order.kind() == Order.Kind.LEAVE && order.backend() < 0) {
             return leaving.request(databases.local(), this::carryOut);
         }
+        if (order.kind() == Order.Kind.LIST_UNLOGGED && order.backend() < 0) {
+            int primary = cluster.view().primary();
+            return databases.isHere(primary)
+                    ? databases.send(Order.of(order.kind(), primary))
+                    : Reply.done(-1, "");
+        }
         if (!order.kind().isForLeader()) {
             boolean isPrimary =
                     order.kind() == Order.Kind.COPY && cluster.view().primary() == order.backend();

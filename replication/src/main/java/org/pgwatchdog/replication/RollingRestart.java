@@ -51,12 +51,14 @@ public final class RollingRestart {
                                 + "\nMake the same change on every host, or add --allow-differences");
             }
             plan.changes().forEach(change -> progress.accept("to be applied: " + change));
-            Optional<String> inPlace = plan.reasonAgainstSwitchover();
+            Optional<String> inPlace = reasonAgainstSwitchover(plan);
             progress.accept(
                     "the standbys are restarted first, and then the primary "
                             + inPlace.map(reason -> "without a switchover, because " + reason)
                                     .orElse("with a switchover"));
-            return dryRun ? Reply.done(-1, "dry run: nothing was restarted") : restartAll(plan);
+            return dryRun
+                    ? Reply.done(-1, "dry run: nothing was restarted")
+                    : restartAll(plan, inPlace.isPresent());
         } catch (StepFailure e) {
             return Reply.failed(-1, e.trouble());
         }
@@ -104,10 +106,45 @@ public final class RollingRestart {
         return new RestartPlan(primary, configured, changed);
     }
 
-    private Reply restartAll(RestartPlan plan) throws StepFailure {
+    private Optional<String> reasonAgainstSwitchover(RestartPlan plan) {
+        return plan.reasonAgainstSwitchover()
+                .or(() -> lossOfUnloggedData(plan.running().backend()));
+    }
+
+    /// A node of an earlier release cannot check this, and restarts as it always has.
+    private Optional<String> lossOfUnloggedData(int primary) {
+        Reply reply = node.apply(Order.of(Order.Kind.LIST_UNLOGGED, primary));
+        if (!reply.succeeded()) {
+            progress.accept(
+                    "warning: could not check for unlogged tables, which a switchover empties: "
+                            + reply.failure());
+        }
+        return Optional.of(reply.text())
+                .filter(names -> !names.isEmpty())
+                .map(names ->
+                        "a switchover would empty the unlogged tables and sequences ("
+                                + names
+                                + ")");
+    }
+
+    /// Clients may have filled an unlogged table or created a slot while the standbys were restarted.
+    private boolean isSwitchoverStillHarmless(RestartPlan plan) {
+        Report now = look(plan.running().backend()).report();
+        Optional<String> reason =
+                reasonAgainstSwitchover(
+                        new RestartPlan(
+                                now.answers() ? now : plan.running(),
+                                plan.configured(),
+                                plan.changed()));
+        reason.ifPresent(
+                text -> progress.accept("the primary now keeps its role, because " + text));
+        return reason.isEmpty();
+    }
+
+    private Reply restartAll(RestartPlan plan, boolean inPlace) throws StepFailure {
         int primary = plan.running().backend();
         restartStandbys(primary);
-        if (plan.reasonAgainstSwitchover().isEmpty()) {
+        if (!inPlace && isSwitchoverStillHarmless(plan)) {
             progress.accept("restarting backend " + primary + " with a switchover");
             int successor =
                     node.apply(Order.of(Order.Kind.SWITCH_OVER, -1)).orThrow().report().backend();

@@ -34,6 +34,7 @@ class RollingRestartTest {
         Trio created = new Trio();
         created.limits = new FailoverLimits(-1, Duration.ZERO, SynchronousMode.ON);
         try (Trio trio = created.form()) {
+            unloggedDataPreventsASwitchover(trio);
             configure(trio, "01", "max_connections = 50");
             assertThat(restart(trio, false).failure().toString())
                     .contains("max_connections = '50' on backend 0 and 1, '100' on backend 2");
@@ -47,6 +48,7 @@ class RollingRestartTest {
                         .isEqualTo("50\n5");
             }
             assertThat(trio.attached).hasSize(3);
+            assertThat(trio.sql(0, "TABLE cache")).isEqualTo("7");
             assertThat(trio.server(0).awaitsRestart()).isFalse();
 
             configure(trio, "012", "shared_preload_libraries = 'not_installed'");
@@ -64,6 +66,27 @@ class RollingRestartTest {
             configure(trio, "012", "shared_preload_libraries = ''");
             trio.until("the start of backend 0", () -> trio.report(0).answers());
         }
+    }
+
+    private void unloggedDataPreventsASwitchover(Trio trio) throws Exception {
+        trio.sql(0, "CREATE UNLOGGED TABLE cache (n int PRIMARY KEY)");
+        assertThat(restart(trio, true).failure()).isEqualTo(Trouble.NONE);
+        assertThat(progress.getLast()).as("for an empty table").endsWith("with a switchover");
+
+        trio.sql(
+                0,
+                """
+                INSERT INTO cache VALUES (7);
+                \\c template1
+                CREATE UNLOGGED TABLE hidden AS SELECT 1;
+                \\c postgres
+                ALTER DATABASE template1 ALLOW_CONNECTIONS false;
+                """);
+        assertThat(restart(trio, true).failure()).isEqualTo(Trouble.NONE);
+        assertThat(progress.getLast())
+                .contains(
+                        "without a switchover",
+                        "(postgres.public.cache, those of database template1)");
     }
 
     @Test

@@ -1,16 +1,10 @@
 package org.pgwatchdog.daemon.cli;
 
-import java.io.IOException;
-import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.daemon.client.LocalDaemon;
-import org.pgwatchdog.daemon.client.Status;
-import org.pgwatchdog.daemon.control.ControlAnswer;
-import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.replication.Order;
-import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.Reply;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -49,41 +43,28 @@ final class DatabaseCommand extends CommandGroup {
             name = "switchover",
             description = {
                 "Promotes a standby, and turns the current primary into a standby.",
-                "No data is lost. Open sessions are terminated, and new connections wait for a"
+                "No transaction is lost, but unlogged tables are emptied. Open sessions are terminated, and new connections wait for a"
                         + " second or two. The virtual IP does not move."
             },
             footer = {
                 "  pgwatchdog database switchover",
                 "  pgwatchdog database switchover --to 1"
             })
-    static final class Switchover extends DatabaseStep {
+    static final class Switchover extends DiscardingStep {
         @Option(names = "--to", paramLabel = "BACKEND", description = TO)
         private int successor = -1;
 
         @Override
-        public Integer call() throws IOException, BadConfiguration, InterruptedException {
-            return acceptsLossOfSlots() ? super.call() : print(ControlAnswer.failed("canceled"));
+        List<String> losses(Losses known) throws BadConfiguration {
+            int primary = known.primary();
+            return primary < 0 || primary == successor
+                    ? known.logicalSlots()
+                    : known.ofSwitchover(listUnlogged(primary));
         }
 
-        /// A script gets the warnings on standard error, and is not stopped by them.
-        private boolean acceptsLossOfSlots() throws BadConfiguration {
-            List<Status.Warning> risks =
-                    new LocalDaemon(daemon.socket())
-                            .status().map(Status::additionalWarnings).orElse(List.of()).stream()
-                                    .filter(one ->
-                                            one.code()
-                                                    .equals(
-                                                            ReplicationStatus.word(
-                                                                    Trouble.Code
-                                                                            .LOGICAL_SLOT_AT_RISK)))
-                                    .toList();
-            PrintWriter err = commandLine().getErr();
-            risks.forEach(one ->
-                    err.format(
-                                    "warning: backend %s: %s; %s%n",
-                                    one.backend(), one.cause(), one.remedy())
-                            .flush());
-            return risks.isEmpty() || Terminal.confirms("Switch over anyway?");
+        @Override
+        boolean isConfirmed(Losses known) {
+            return known.logicalSlots().isEmpty() || Terminal.confirms("Switch over anyway?");
         }
 
         @Override
@@ -97,12 +78,22 @@ final class DatabaseCommand extends CommandGroup {
             name = "leave",
             description = {
                 "Takes this host's PostgreSQL server out of service before the host shuts down.",
-                "A primary is replaced by a switchover. A standby is detached. The server returns"
+                "A primary is replaced by a switchover, which empties unlogged tables. A standby is detached. The server returns"
                         + " to service when pgwatchdog starts again, after pgwatchdog database follow, or after five"
                         + " minutes. pgwatchdog-shutdown.service runs this command during a shutdown."
             },
             footer = "  pgwatchdog database leave")
-    static final class Leave extends DatabaseStep {
+    static final class Leave extends DiscardingStep {
+        @Override
+        List<String> losses(Losses known) throws BadConfiguration {
+            if (known.primary() < 0) {
+                return List.of();
+            }
+            Reply unlogged = listUnlogged(-1);
+            boolean isElsewhere = unlogged.succeeded() && unlogged.report().backend() < 0;
+            return isElsewhere ? List.of() : known.ofSwitchover(unlogged);
+        }
+
         @Override
         Order order() {
             return Order.of(Order.Kind.LEAVE, -1);
@@ -125,7 +116,7 @@ final class DatabaseCommand extends CommandGroup {
                 "As the failover_command of a Pgpool-II with the built-in watchdog:",
                 "  pgwatchdog database promote --detached %%d --old-primary %%P --to %%m"
             })
-    static final class Promote extends DatabaseStep {
+    static final class Promote extends DiscardingStep {
         @Option(names = "--to", paramLabel = "BACKEND", description = TO)
         private int successor = -1;
 
@@ -150,6 +141,16 @@ final class DatabaseCommand extends CommandGroup {
                                 + " This also overrides replication_max_loss and the known"
                                 + " problems of the backend given with --to.")
         private boolean force;
+
+        @Override
+        boolean mayDiscard() {
+            return force && needless().isEmpty();
+        }
+
+        @Override
+        List<String> losses(Losses known) {
+            return known.ofForcedPromotion();
+        }
 
         @Override
         Optional<String> needless() {
@@ -196,9 +197,14 @@ final class DatabaseCommand extends CommandGroup {
                         + " the old and the new files. Progress is printed to standard error."
             },
             footer = "  pgwatchdog database copy 2")
-    static final class Copy extends DatabaseStep {
+    static final class Copy extends DiscardingStep {
         @Parameters(paramLabel = "BACKEND", description = "The backend's number in pgpool.conf.")
         private int backend;
+
+        @Override
+        List<String> losses(Losses known) {
+            return known.ofCopy(backend);
+        }
 
         @Override
         Order order() {

@@ -91,7 +91,7 @@ abstract class DatabaseStep extends DaemonCommand {
         return replyOf(ControlClient.exchange(daemon.socket(), new ControlRequest.Database(order)));
     }
 
-    private static Reply replyOf(ControlAnswer answer) throws IOException {
+    static Reply replyOf(ControlAnswer answer) throws IOException {
         if (!answer.done() || answer.data().isJsonNull()) {
             throw new IOException(answer.text());
         }

@@ -1,0 +1,63 @@
+package org.pgwatchdog.daemon.cli;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.pgwatchdog.daemon.client.LocalDaemon;
+import org.pgwatchdog.daemon.control.ControlAnswer;
+import org.pgwatchdog.daemon.control.ControlRequest;
+import org.pgwatchdog.replication.Order;
+import org.pgwatchdog.replication.Reply;
+import picocli.CommandLine.Option;
+
+/// A command that can discard data. It first says on standard error what would be lost, and how to keep it.
+abstract class DiscardingStep extends DatabaseStep {
+    @Option(names = "--dry-run", description = "Only show what the command would discard.")
+    private boolean dryRun;
+
+    /// One sentence for each kind of data that would be lost.
+    abstract List<String> losses(Losses known) throws BadConfiguration;
+
+    /// Whether to continue after the warnings. A script is never stopped.
+    boolean isConfirmed(Losses known) {
+        return true;
+    }
+
+    /// Whether the options let the command discard anything. If not, the daemon is not asked for its status.
+    boolean mayDiscard() {
+        return true;
+    }
+
+    @Override
+    public Integer call() throws IOException, BadConfiguration, InterruptedException {
+        Optional<Losses> known =
+                mayDiscard()
+                        ? new LocalDaemon(daemon.socket()).status().map(Losses::new)
+                        : Optional.empty();
+        if (known.isPresent()) {
+            for (String loss : losses(known.get())) {
+                commandLine().getErr().format("warning: %s%n", Terminal.harmless(loss)).flush();
+            }
+        } else if (dryRun && mayDiscard()) {
+            return print(
+                    ControlAnswer.failed(
+                            "--dry-run needs the status of the running pgwatchdog; see pgwatchdog status"));
+        }
+        if (dryRun) {
+            return print("dry run: nothing was changed");
+        }
+        return known.map(this::isConfirmed).orElse(true)
+                ? super.call()
+                : print(ControlAnswer.failed("canceled"));
+    }
+
+    /// Sends [Order.Kind#LIST_UNLOGGED]. A failure does not stop the command.
+    Reply listUnlogged(int backend) throws BadConfiguration {
+        Order order = Order.of(Order.Kind.LIST_UNLOGGED, backend);
+        try {
+            return replyOf(daemon.ask(new ControlRequest.Database(order), order.kind().limit()));
+        } catch (IOException e) {
+            return Reply.failed(backend, String.valueOf(e.getMessage()));
+        }
+    }
+}
