@@ -18,6 +18,10 @@ final class BaseCopy {
     /// The server logs of the source, under their usual names.
     private static final List<String> LOGS = List.of("log", "pg_log", "current_logfiles");
 
+    /// A partly deleted directory may lack these files, although it still has `PG_VERSION`.
+    private static final List<String> REQUIRED =
+            List.of("postgresql.conf", "pg_hba.conf", "pg_ident.conf");
+
     private final DataDirectory data;
     private final Upstream upstream;
     private final int version;
@@ -177,7 +181,7 @@ final class BaseCopy {
         if (HostFiles.SETTINGS.contains(name)) {
             return !sameDatabase;
         }
-        return !configured
+        return (!configured || REQUIRED.contains(name))
                 && !LOGS.contains(name)
                 && !name.equals(SwapJournal.FILE)
                 && !StorageLayout.staysOnVolume(file)

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The data directory of a PostgreSQL server: what its files say about the server, and the file that makes it a standby.
@@ -40,6 +41,12 @@ public record DataDirectory(Path path) {
 
     private static final int SOCKET_LINE = 5;
     private static final int STATUS_LINE = 8;
+
+    /// The entries that can appear in a directory after it has been emptied.
+    private static final Pattern LEFTOVERS =
+            Pattern.compile(
+                    "pg_wal|standby\\.signal|postgresql\\.auto\\.conf.*|pgwatchdog\\.(pgpass|overrides).*"
+                            + "|postmaster\\.(pid|opts)|log|current_logfiles|core(\\.[0-9]+)?");
 
     /// What a server does.
     public enum Role {
@@ -111,16 +118,22 @@ public record DataDirectory(Path path) {
         return ControlFile.of(path);
     }
 
-    /// Whether there is no database yet: the directory is missing, or has only what an empty volume and a prepared
-    /// `pg_wal` leave in it.
+    /// Whether there is no database: the directory is missing, or has only what an empty volume, a prepared `pg_wal`, pgwatchdog or
+    /// an exiting server leaves in it.
     public boolean isEmpty() throws IOException {
         try (Stream<Path> entries = Files.list(path)) {
             return entries.allMatch(entry ->
                     StorageLayout.staysOnVolume(entry)
-                            || Disk.name(entry).equals(StorageLayout.WAL));
+                            || LEFTOVERS.matcher(Disk.name(entry)).matches());
         } catch (NoSuchFileException _) {
             return true;
         }
+    }
+
+    /// The path without symbolic links, even if the directory has been removed.
+    Path realPath() throws IOException {
+        Path existing = Files.isSymbolicLink(path) ? path : Disk.nearest(path);
+        return existing.toRealPath().resolve(existing.relativize(path));
     }
 
     /// This directory, followed by those of the tablespaces, and of the WAL if `pg_wal` is a link or a mount point.
@@ -210,7 +223,7 @@ public record DataDirectory(Path path) {
         }
     }
 
-    private static boolean isPostgres(long pid) throws IOException {
+    static boolean isPostgres(long pid) throws IOException {
         Path words = ProcessStat.file(pid, "cmdline");
         String program = Files.readString(words, StandardCharsets.ISO_8859_1).split("\0", 2)[0];
         return program.endsWith("postgres") || program.endsWith("postmaster");

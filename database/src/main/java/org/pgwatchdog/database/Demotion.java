@@ -93,7 +93,10 @@ final class Demotion {
     /// removes that file from A after B was promoted, the list still prevents A from starting as a second primary.
     private void replaced(DataDirectory data) throws IOException {
         list.add(data, ServerList.Last.REPLACED);
-        data.markStandby();
+        // pg_basebackup and other restore tools need the directory to stay empty.
+        if (!data.isEmpty()) {
+            data.markStandby();
+        }
     }
 
     /// A change to files, which must finish within the time that a healthy disk needs.

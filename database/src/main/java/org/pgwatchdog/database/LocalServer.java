@@ -98,6 +98,15 @@ public final class LocalServer {
         return condition;
     }
 
+    /// Whether reading its files blocks for a long time, as opposed to failing.
+    public boolean diskHangs() {
+        try {
+            return Timeouts.answer(reading().task(), DISK_MAX).isEmpty();
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     /// A disk that hangs keeps one thread, not one for each look.
     private synchronized Reading reading() {
         if (reading == null || reading.task().isDone()) {
@@ -528,6 +537,7 @@ public final class LocalServer {
                 if (data.runs()) {
                     stop();
                 }
+                SuspendedServer.killRemnants(data);
                 copy.beginSwap();
             } catch (IOException e) {
                 copy.discardAfter(e);

@@ -72,7 +72,7 @@ final class ServerList {
 
     /// Notes what a server was last. When this returns, that is on the disk.
     synchronized void add(DataDirectory data, Last last) throws IOException {
-        Path path = data.path().toRealPath();
+        Path path = data.realPath();
         if (servers.get(path) != last) {
             servers.put(path, last);
             write();
@@ -81,7 +81,7 @@ final class ServerList {
 
     /// What the server was last, if it is listed.
     synchronized Optional<Last> find(DataDirectory data) throws IOException {
-        return Optional.ofNullable(servers.get(data.path().toRealPath()));
+        return Optional.ofNullable(servers.get(data.realPath()));
     }
 
     /// Notes that the permit has ended.
@@ -101,7 +101,7 @@ final class ServerList {
 
     /// Notes that a server runs as a standby.
     synchronized void remove(DataDirectory data) throws IOException {
-        if (servers.remove(data.path().toRealPath()) != null) {
+        if (servers.remove(data.realPath()) != null) {
             write();
         }
     }

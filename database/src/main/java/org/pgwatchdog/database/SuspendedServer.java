@@ -4,12 +4,16 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 
 /// What must be known of a server whose processes stand still, and cannot say it themselves. Reads `/proc`.
 final class SuspendedServer {
     /// SIGINT, SIGQUIT and SIGTERM in the kernel's sets, where signal 1 is the lowest bit.
     private static final long SHUTDOWN_SIGNALS = 1 << 1 | 1 << 2 | 1 << 14;
+
+    private static final Duration KILL_MAX = Duration.ofSeconds(10);
 
     private SuspendedServer() {}
 
@@ -46,6 +50,37 @@ final class SuspendedServer {
                                 || WalReceivers.titleOf(process).startsWith("postgres: "))
                 .filter(process -> process.parent().filter(it -> worksIn(it, data)).isEmpty())
                 .forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /// Kills a server whose `postmaster.pid` or whole directory has been removed. It notices that only after up to a minute, and would
+    /// meanwhile write to the files that replace its own.
+    static void killRemnants(DataDirectory data) throws IOException {
+        String removed = data.realPath() + " (deleted)";
+        boolean gone =
+                Timeouts.await(
+                        KILL_MAX,
+                        () -> {
+                            List<ProcessHandle> left =
+                                    ProcessHandle.allProcesses()
+                                            .filter(process -> isRemnant(process, data, removed))
+                                            .toList();
+                            left.forEach(ProcessHandle::destroyForcibly);
+                            return left.isEmpty();
+                        });
+        if (!gone) {
+            throw new IOException("processes of PostgreSQL still run in " + data.path());
+        }
+    }
+
+    private static boolean isRemnant(ProcessHandle process, DataDirectory data, String removed) {
+        try {
+            Path directory = Files.readSymbolicLink(ProcessStat.file(process.pid(), "cwd"));
+            return (DataDirectory.isPostgres(process.pid())
+                            || WalReceivers.titleOf(process).startsWith("postgres: "))
+                    && (directory.toString().equals(removed) || worksIn(process, data));
+        } catch (IOException _) {
+            return false; // It has exited, or belongs to another user.
+        }
     }
 
     private static boolean worksIn(ProcessHandle process, DataDirectory data) {

@@ -45,7 +45,8 @@ record SwapJournal(DataDirectory data) {
         } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (IllegalArgumentException e) {
-            throw new IOException(file() + " is damaged", e);
+            throw new IOException(
+                    file() + " is damaged, and must be removed before a new base backup", e);
         }
     }
 
@@ -95,10 +96,13 @@ record SwapJournal(DataDirectory data) {
     }
 
     /// After a reboot, a volume may not be mounted. Its files must not be taken for moved.
-    private static void requireDirectories(StorageLayout layout) throws IOException {
+    private void requireDirectories(StorageLayout layout) throws IOException {
         for (Path directory : layout.directories()) {
             if (!Files.isDirectory(directory)) {
-                throw new IOException(directory + " is missing; check that its volume is mounted");
+                throw new IOException(
+                        directory
+                                + " is missing; check that its volume is mounted, or, if it was deleted, remove "
+                                + file());
             }
         }
     }

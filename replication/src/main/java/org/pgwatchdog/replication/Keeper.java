@@ -118,8 +118,12 @@ final class Keeper implements AutoCloseable {
     /// Adds what only the keeper knows.
     Reply complete(Reply reply) {
         boolean stillBusy = busy;
+        Trouble found = reply.report().trouble();
+        Trouble known = trouble;
         Report report =
-                reply.report().trouble().isNone() ? reply.report().with(trouble) : reply.report();
+                found.isNone() || found.code() == known.code()
+                        ? reply.report().with(known)
+                        : reply.report();
         return new Reply(
                 reply.failure(),
                 reply.text(),

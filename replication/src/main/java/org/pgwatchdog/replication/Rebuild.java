@@ -167,6 +167,9 @@ final class Rebuild {
     void copy(Basis basis) throws StepFailure {
         int primary = basis.primary().backend();
         LocalServer server = database.server();
+        if (server.diskHangs()) {
+            throw copyFailure(server, new IOException("the disk does not answer"));
+        }
         Upstream upstream = repairs.admitted(basis);
         long bytes = databases.send(Order.of(Order.Kind.CHECKPOINT, primary)).orThrow().bytes();
         repairs.unlessOutdated(

@@ -62,7 +62,7 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
                             new Trouble(
                                     Trouble.Code.DISK_BROKEN,
                                     directory + " cannot be read: " + what,
-                                    "check the disk and the directory; if you replace the disk, run: pgwatchdog database copy "
+                                    "check the disk and the directory; if the files are lost, run: pgwatchdog database copy "
                                             + backend));
         }
     }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.replication.rules.Trouble;
 
 /// New base backups of a real primary with synchronous replication.
 @Execution(ExecutionMode.CONCURRENT)
@@ -50,6 +51,40 @@ class BaseBackupTest {
             assertThat(HostFileSamples.describe(trio, 2)).isEqualTo(second);
             assertThat(trio.sh("ls -d d2.host-files 2>/dev/null || :")).isEmpty();
         }
+    }
+
+    @Test
+    void serversAreRebuiltAfterTheirFilesWereDeletedWhileTheyRan() throws Exception {
+        try (Trio trio = new Trio().form()) {
+            trio.sql(0, "INSERT INTO written VALUES (1)");
+            trio.sh(
+                    """
+                    rm -r d1/global d1/postmaster.pid d1/pg_hba.conf; touch d1/base/old-file
+                    mv d2/postgresql.conf d2/postmaster.opts .
+                    until rm -rf d2/*; do :; done; touch d2/standby.signal d2/postgresql.auto.conf
+                    """);
+            trio.awaitTrouble(1, Trouble.Code.DISK_BROKEN);
+            trio.awaitTrouble(2, Trouble.Code.NO_DATABASE);
+            // The primary's configuration has another port.
+            trio.sh("mv postgresql.conf postmaster.opts d2");
+
+            trio.password("wrong");
+            orderCopy(trio, 1);
+            trio.until(
+                    "the cause", () -> trio.report(1).trouble().cause().contains("cannot log in"));
+            trio.password("it's: a \\secret");
+            orderCopy(trio, 1);
+            orderCopy(trio, 2);
+
+            trio.awaitFollowing(1, 2);
+            trio.awaitRows("1");
+            assertThat(trio.sh("find d1* -name old-file")).startsWith("d1.replaced-");
+        }
+    }
+
+    private static void orderCopy(Trio trio, int id) {
+        assertThat(trio.leader().carryOut(Order.of(Order.Kind.COPY, id)).failure())
+                .isEqualTo(Trouble.NONE);
     }
 
     private static void leaveAsAfterACrashDuringRewind(Trio trio) throws Exception {

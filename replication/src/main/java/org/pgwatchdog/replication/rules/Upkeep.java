@@ -212,14 +212,14 @@ public final class Upkeep {
         note(time, view, own, source);
         trouble =
                 firstOf(
-                        own.trouble(),
+                        withFailedCopy(own.trouble()),
                         rival ? secondPrimary() : stray,
                         failure,
                         progress.trouble(),
                         Rollback.ofPrimary(record, own, maintenance));
         if (!view.inTouch()
                 || (view.paused() && order == Order.NONE)
-                || own.trouble().code() == Code.DISK_BROKEN) {
+                || (own.trouble().code() == Code.DISK_BROKEN && order != Order.COPY)) {
             endOrderInVain();
             return Step.REST;
         }
@@ -246,6 +246,17 @@ public final class Upkeep {
         return now.compareTo(restUntil) < 0 && step != Step.DETACH && step != Step.ATTACH
                 ? Step.REST
                 : step;
+    }
+
+    /// Unreadable files remain the problem after a failed attempt to replace them, but the remedy is now that of the failure.
+    private Trouble withFailedCopy(Trouble own) {
+        return own.code() == Code.DISK_BROKEN && hasCopyFailed()
+                ? new Trouble(own.code(), own.cause() + "; " + failure.cause(), failure.remedy())
+                : own;
+    }
+
+    private boolean hasCopyFailed() {
+        return failure.code() == Code.COPY_FAILED || failure.code() == Code.LOGIN_REFUSED;
     }
 
     private static Trouble firstOf(Trouble... troubles) {
@@ -687,7 +698,7 @@ public final class Upkeep {
 
     /// Returns the step for a server that only a new base backup can repair.
     private Step unusable(ClusterView view, Optional<Report> source, Trouble why) {
-        trouble = failure.code() == Code.COPY_FAILED ? failure : why;
+        trouble = hasCopyFailed() ? failure : why;
         if (source.isEmpty()) {
             return Step.REST;
         }
@@ -708,7 +719,10 @@ public final class Upkeep {
         acted = step != Step.FOLLOW && step != Step.ATTACH && step != Step.DETACH;
         if (!result.isNone()) {
             failure = result;
-            trouble = result;
+            trouble =
+                    last.trouble().code() == Code.DISK_BROKEN
+                            ? withFailedCopy(last.trouble())
+                            : result;
             // Ending the command reports the reason to the operator who is waiting for it.
             order = Order.NONE;
             rest(result.code() == Code.COPY_FAILED ? COPY_AGAIN : pause);

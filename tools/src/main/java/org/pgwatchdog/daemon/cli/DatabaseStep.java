@@ -5,6 +5,8 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
@@ -121,12 +123,12 @@ abstract class DatabaseStep extends DaemonCommand {
                 progress.show(last.progress(), Duration.ofNanos(System.nanoTime()));
             }
         }
-        return print(outcome(order().backend(), last));
+        return print(outcome(order(), last));
     }
 
     /// The result of `follow` or `copy`, judged by the last report of the backend.
-    static ControlAnswer outcome(int backend, Reply last) {
-        String name = "backend " + backend;
+    static ControlAnswer outcome(Order order, Reply last) {
+        String name = "backend " + order.backend();
         Report report = last.report();
         Trouble trouble = last.succeeded() ? report.trouble() : last.failure();
         boolean harmless = HARMLESS.contains(trouble.code());
@@ -141,6 +143,24 @@ abstract class DatabaseStep extends DaemonCommand {
                         + ": "
                         + (trouble.isNone()
                                 ? "nothing was done, because no primary answers or the cluster has no quorum; see pgwatchdog status"
-                                : trouble));
+                                : withoutAdviceToRepeat(order, trouble)));
+    }
+
+    /// The remedy of a problem often is the command that has just failed. It remains only if it says what to do first.
+    private static Trouble withoutAdviceToRepeat(Order order, Trouble trouble) {
+        String command = order.kind() == Order.Kind.COPY ? "database copy" : "database follow";
+        if (!trouble.remedy().contains(command) || trouble.code() == Trouble.Code.NEEDS_REWIND) {
+            return trouble;
+        }
+        String rest =
+                Stream.of(trouble.remedy().split("; ", -1))
+                        .filter(advice ->
+                                !advice.contains(command) || advice.startsWith("correct "))
+                        .collect(Collectors.joining("; "));
+        return new Trouble(
+                trouble.code(),
+                trouble.cause(),
+                (rest.isEmpty() ? "this command needs a quorum and a running primary" : rest)
+                        + "; see pgwatchdog status");
     }
 }

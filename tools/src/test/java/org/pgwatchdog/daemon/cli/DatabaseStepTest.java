@@ -2,8 +2,10 @@ package org.pgwatchdog.daemon.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -25,6 +27,27 @@ class DatabaseStepTest {
         Report report = Report.of(1, state).with(new Trouble(code, "cause", "remedy"));
         Reply reply = new Reply(Trouble.NONE, "", report, WalHistory.NONE, 0, false);
 
-        assertThat(DatabaseStep.outcome(1, reply).done()).isEqualTo(done);
+        assertThat(DatabaseStep.outcome(Order.of(Order.Kind.COPY, 1), reply).done())
+                .isEqualTo(done);
+    }
+
+    @Test
+    void aFailedCommandDoesNotAdviseItself() {
+        Trouble empty =
+                Trouble.needsCopy(Trouble.Code.NO_DATABASE, 1, "its data directory is empty");
+        Reply reply =
+                new Reply(
+                        Trouble.NONE,
+                        "",
+                        Report.of(1, Report.State.EMPTY).with(empty),
+                        WalHistory.NONE,
+                        0,
+                        false);
+
+        assertThat(DatabaseStep.outcome(Order.of(Order.Kind.COPY, 1), reply).text())
+                .contains("a running primary")
+                .doesNotContain("database copy");
+        assertThat(DatabaseStep.outcome(Order.of(Order.Kind.REJOIN, 1), reply).text())
+                .contains("database copy 1");
     }
 }
