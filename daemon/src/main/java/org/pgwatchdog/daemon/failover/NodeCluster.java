@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -58,6 +61,11 @@ final class NodeCluster implements Cluster, Nodes {
 
     /// How long they wait for the local pgpool once the new primary is there.
     private static final Duration POOL_HOLD = Duration.ofSeconds(5);
+
+    /// While an order with at least this time limit runs, the sender checks every [#LOSS_CHECK] whether the receiver is lost.
+    private static final Duration LONG_ORDER = Duration.ofMinutes(1);
+
+    private static final Duration LOSS_CHECK = Duration.ofMillis(500);
 
     private final WatchdogSettings settings;
     private final ManagedReplication.Node node;
@@ -245,10 +253,12 @@ final class NodeCluster implements Cluster, Nodes {
 
     private Optional<Reply> exchange(NodeId id, Order order) throws IOException {
         try {
-            byte[] reply =
+            CompletableFuture<byte[]> coming =
                     node.peers()
-                            .order(id, OrderJson.bytes(OrderJson.of(order)), order.kind().limit())
-                            .get();
+                            .order(id, OrderJson.bytes(OrderJson.of(order)), order.kind().limit());
+            boolean isPlanned =
+                    !order.kind().isOfFailover() && order.kind().limit().compareTo(LONG_ORDER) >= 0;
+            byte[] reply = isPlanned ? awaitUnlessLost(id, coming) : coming.get();
             return reply.length == 0
                     ? Optional.empty()
                     : Optional.of(OrderJson.reply(OrderJson.json(reply)));
@@ -262,6 +272,27 @@ final class NodeCluster implements Cluster, Nodes {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return Optional.of(Reply.failed(order.backend(), "this node is stopping"));
+        }
+    }
+
+    /// The reply has its own time limit, but an operator should not wait minutes for a host that has lost power.
+    private byte[] awaitUnlessLost(NodeId id, CompletableFuture<byte[]> coming)
+            throws IOException, ExecutionException, InterruptedException {
+        while (true) {
+            try {
+                return coming.get(LOSS_CHECK.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                if (snapshot()
+                        .flatMap(now -> now.node(id.value()))
+                        .filter(one -> !one.reachable())
+                        .isPresent()) {
+                    throw new IOException(
+                            "node "
+                                    + id
+                                    + " was lost before it reported the result; see pgwatchdog status",
+                            e);
+                }
+            }
         }
     }
 
