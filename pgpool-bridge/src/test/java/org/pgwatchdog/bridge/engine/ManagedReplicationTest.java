@@ -1,6 +1,6 @@
 package org.pgwatchdog.bridge.engine;
 
-import org.pgwatchdog.core.model.FailoverResult;
+import org.pgwatchdog.core.message.FailoverResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.pgwatchdog.bridge.engine.EngineRun.detach;
 import static org.pgwatchdog.core.message.FailoverRequest.AUTOMATIC;
