@@ -28,6 +28,7 @@ final class StuckPool {
     private MonotonicTime forceFrom = MonotonicTime.NEVER;
     private MonotonicTime nextWaking = MonotonicTime.NEVER;
     private MonotonicTime lastWaking = MonotonicTime.NEVER;
+    private MonotonicTime nextAbort = MonotonicTime.NEVER;
 
     StuckPool(EngineState state) {
         this.state = state;
@@ -68,12 +69,30 @@ final class StuckPool {
         }
     }
 
+    /// Pgpool-II connects to every attached backend when it searches for the primary. If a second host is lost meanwhile,
+    /// it retries that connection for half a minute, and handles the request to detach that backend only afterwards.
+    private void abortSearchOfLostBackends(Optional<PoolView> view) {
+        List<Integer> lost =
+                state.backends().down().stream()
+                        .filter(id -> view.filter(known -> known.isAttached(id)).isPresent())
+                        .toList();
+        if (lost.isEmpty() || !state.isReplicationManaged() || !state.settings().canApply()) {
+            nextAbort = MonotonicTime.NEVER;
+        } else if (nextAbort.isNever()) {
+            nextAbort = state.now().plus(EngineLimits.STUCK_POOL);
+        } else if (state.now().hasReached(nextAbort)) {
+            nextAbort = state.now().plus(EngineLimits.STUCK_POOL);
+            state.act(new BridgeAction.StopWaiting(lost));
+        }
+    }
+
     /// Called in each step.
     ///
     /// @param searching whether the pool searches for its primary
     /// @param view the pool's backend status; empty if it does not answer over PCP
     void tick(boolean searching, Optional<PoolView> view) {
         wakeWorker();
+        abortSearchOfLostBackends(view);
         List<Integer> given = new ArrayList<>(state.backends().down());
         view.ifPresent(known -> given.removeIf(known::isAttached));
         boolean busy = searching || view.isEmpty();
@@ -89,6 +108,6 @@ final class StuckPool {
     }
 
     MonotonicTime deadline() {
-        return due.earlierOf(nextWaking);
+        return due.earlierOf(nextWaking).earlierOf(nextAbort);
     }
 }

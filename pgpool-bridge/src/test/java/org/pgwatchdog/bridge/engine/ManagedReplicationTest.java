@@ -1,6 +1,5 @@
 package org.pgwatchdog.bridge.engine;
 
-import org.pgwatchdog.core.message.FailoverResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.pgwatchdog.bridge.engine.EngineRun.detach;
 import static org.pgwatchdog.core.message.FailoverRequest.AUTOMATIC;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.message.FailoverKind;
 import org.pgwatchdog.core.message.FailoverRequest;
+import org.pgwatchdog.core.message.FailoverResult;
 import org.pgwatchdog.core.model.BackendStatuses;
 
 /// What the engine leaves to managed replication.
@@ -73,6 +73,18 @@ final class ManagedReplicationTest {
 
         assertThat(run.last(BridgeAction.Answer.class).text()).contains("was not promoted");
         assertThat(run.wanted()).hasSize(1);
+    }
+
+    @Test
+    void poolThatSearchesOnALostHostIsInterrupted() {
+        run.seen("aaa", 0);
+        run.run(detach(1, CONFIRMED | AUTOMATIC));
+        endPreparation(true);
+        assertThat(run.all(BridgeAction.StopWaiting.class)).isEmpty();
+
+        run.pass(EngineLimits.STUCK_POOL);
+
+        assertThat(run.actions()).contains(new BridgeAction.StopWaiting(List.of(1)));
     }
 
     @Test
