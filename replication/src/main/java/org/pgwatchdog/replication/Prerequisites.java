@@ -151,6 +151,18 @@ public final class Prerequisites {
         List<Lack> lacks = new ArrayList<>(ofSettings());
         lacks.addAll(ofAccess(everybody));
         lacks.addAll(ofRole());
+        if (isTrue(
+                "EXISTS (SELECT FROM pg_roles WHERE NOT has_database_privilege(oid, 'postgres', 'CONNECT') AND rolname = "
+                        + Sql.literal(plan.user())
+                        + ")")) {
+            lacks.add(
+                    new Lack(
+                            Place.ROLE,
+                            "GRANT CONNECT ON DATABASE postgres TO "
+                                    + identifier(plan.user())
+                                    + ";",
+                            "for pg_rewind"));
+        }
         SynchronousStandbys synchronous =
                 SynchronousStandbys.of(setting("synchronous_standby_names"));
         List<String> others =
@@ -394,7 +406,21 @@ public final class Prerequisites {
                                 "sr_check_user and health_check_user"));
     }
 
-    private static String identifier(String role) {
+    /// The grants with which `replication_user` does not depend on `PUBLIC`.
+    public List<Lack> ownPrivileges() throws IOException {
+        return new RolePrivileges(server, plan.user()).ofReplication();
+    }
+
+    /// The grants and settings with which a role for checks depends neither on `PUBLIC` nor on the defaults for applications.
+    ///
+    /// @param databases those to which the checks connect
+    public List<Lack> ownPrivilegesOfChecks(String role, List<String> databases)
+            throws IOException {
+        return new RolePrivileges(server, role)
+                .ofChecks(databases, (int) number("server_version_num"));
+    }
+
+    static String identifier(String role) {
         return role.matches("pgwatchdog[a-z0-9_]*|repl(icator)?")
                 ? role
                 : '"' + role.replace("\"", "\"\"") + '"';

@@ -2,7 +2,9 @@ package org.pgwatchdog.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -90,6 +92,48 @@ class SessionDefaultsTest {
 
             assertThat(Sql.askAsOwner(trio.server(0), "SELECT count(*) FROM public.written"))
                     .containsExactly(List.of("0"));
+        }
+    }
+
+    @Test
+    void rolesDependNeitherOnPublicNorOnDefaults() throws Exception {
+        try (Trio trio = new Trio()) {
+            Prerequisites needs = trio.prerequisites(0);
+            trio.sql(
+                    0,
+                    """
+                    REVOKE CONNECT ON DATABASE postgres FROM PUBLIC;
+                    REVOKE EXECUTE ON FUNCTION pg_is_in_recovery(), pg_control_system() FROM PUBLIC;
+                    REVOKE SELECT ON pg_stat_replication, pg_settings FROM PUBLIC;
+                    ALTER DATABASE postgres SET default_transaction_isolation = serializable;
+                    ALTER DATABASE postgres SET default_transaction_read_only = on;
+                    """);
+            assertThat(needs.lacks(false))
+                    .extracting(Prerequisites.Lack::line)
+                    .contains("GRANT CONNECT ON DATABASE postgres TO pgwatchdog;");
+
+            List<String> databases = List.of("postgres", "it's missing");
+            List<Prerequisites.Lack> lacks = new ArrayList<>(needs.ofCheckRole("checker"));
+            lacks.addAll(needs.ownPrivileges());
+            lacks.addAll(needs.ownPrivilegesOfChecks("checker", databases));
+            needs.grant(lacks, Map.of());
+
+            assertThat(needs.ownPrivileges()).isEmpty();
+            assertThat(needs.ownPrivilegesOfChecks("checker", databases)).isEmpty();
+            String psql = "psql -XAt -d '" + trio.asOwner(0).conninfo() + "' -U ";
+            assertThat(
+                            trio.sh(
+                                    psql
+                                            + "checker -c 'SHOW transaction_isolation' -c 'SELECT pg_is_in_recovery(), count(*) FROM pg_stat_replication'"))
+                    .isEqualTo("read committed\nf|0");
+            assertThat(
+                            trio.sh(
+                                    psql
+                                            + "pgwatchdog -c 'SELECT count(*) > 0 FROM pg_settings, pg_control_system()'"))
+                    .isEqualTo("t");
+            trio.sh(
+                    psql
+                            + "$(id -un) -c 'BEGIN READ WRITE; DROP OWNED BY checker; DROP ROLE checker; COMMIT'");
         }
     }
 

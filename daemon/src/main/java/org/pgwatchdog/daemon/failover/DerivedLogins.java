@@ -79,13 +79,15 @@ public final class DerivedLogins {
 
     /// The users of the replication check and of all health checks.
     public static List<String> checkUsers(BridgeSettings bridge) {
+        return checkLogins(bridge).map(BridgeSettings.Login::user).distinct().toList();
+    }
+
+    /// The logins of the streaming replication check and of the health checks.
+    public static Stream<BridgeSettings.Login> checkLogins(BridgeSettings bridge) {
         return Stream.concat(
-                        Stream.of(bridge.replication().login()),
-                        bridge.backends().stream()
-                                .filter(BridgeSettings.Backend::isUsed)
-                                .map(backend -> backend.healthCheck().login()))
-                .map(BridgeSettings.Login::user)
-                .distinct()
-                .toList();
+                Stream.of(bridge.replication().login()),
+                bridge.backends().stream()
+                        .filter(BridgeSettings.Backend::isUsed)
+                        .map(backend -> backend.healthCheck().login()));
     }
 }

@@ -147,7 +147,8 @@ final class SetupCommand implements Callable<Integer> {
             names = "--update-roles",
             description =
                     "Give Pgpool-II's checks the unprivileged role that belongs to the current key, and block the"
-                            + " role pgwatchdog in pool_passwd. Implies --edit-pgpool and --edit-postgresql. Run it"
+                            + " role pgwatchdog in pool_passwd. Grant both roles what they need."
+                            + " Implies --edit-pgpool and --edit-postgresql. Run it"
                             + " on the primary's host first.")
     private boolean updatesRoles;
 

@@ -301,6 +301,13 @@ final class PostgresChanges {
         List<Prerequisites.Lack> lacks =
                 new ArrayList<>(passwords.lacks(needs, request.primary().isPresent()));
         lacks.removeIf(lack -> copied && lack.place() == Prerequisites.Place.ROLE);
+        if (request.editsPostgres() && !copied && !needs.isStandby()) {
+            for (Prerequisites.Lack grant : passwords.ownPrivileges(needs)) {
+                if (lacks.stream().noneMatch(lack -> lack.line().equals(grant.line()))) {
+                    lacks.add(grant);
+                }
+            }
+        }
         if (request.editsPostgres() && !request.updatesRoles()) {
             lacks.addAll(needs.recommendations());
             if (!copied && !needs.isStandby()) {

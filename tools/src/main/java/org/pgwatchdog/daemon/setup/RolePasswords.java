@@ -96,6 +96,25 @@ final class RolePasswords {
         return lacks;
     }
 
+    /// What makes the roles independent of `PUBLIC`. A role that the operator has chosen for the checks is not changed.
+    List<Prerequisites.Lack> ownPrivileges(Prerequisites needs) throws IOException {
+        List<Prerequisites.Lack> lacks = new ArrayList<>(needs.ownPrivileges());
+        Optional<String> checkRole = checkLogins().map(DerivedLogins::checkRole);
+        for (String role : DerivedLogins.checkUsers(settings.bridge())) {
+            if (checkRole.equals(Optional.of(role))
+                    || (role.equals(PRIVILEGED_ROLE) && role.equals(plan.user()))) {
+                List<String> databases =
+                        DerivedLogins.checkLogins(settings.bridge())
+                                .filter(login -> login.user().equals(role))
+                                .map(login ->
+                                        login.database().isEmpty() ? "postgres" : login.database())
+                                .toList();
+                lacks.addAll(needs.ownPrivilegesOfChecks(role, databases));
+            }
+        }
+        return lacks;
+    }
+
     /// Whether an earlier `setup` has admitted all users from the hosts of the cluster. A new host or address then needs the
     /// same entry, because its Pgpool-II serves the clients when it holds the virtual IP.
     private static boolean admitsClients(Prerequisites needs) throws IOException {

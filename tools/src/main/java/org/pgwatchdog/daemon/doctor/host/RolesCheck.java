@@ -68,7 +68,10 @@ record RolesCheck(WatchdogSettings settings) {
                                 "the role "
                                         + role
                                         + " has a password that is derived from an earlier key",
-                                "when no host uses it any more, on the primary: DROP ROLE " + role))
+                                "when no host uses it any more, in the database postgres on the primary: DROP OWNED BY "
+                                        + role
+                                        + "; DROP ROLE "
+                                        + role))
                 .forEach(findings::add);
         return okIfNone(findings, "clients of Pgpool-II cannot log in as " + user);
     }
