@@ -27,12 +27,13 @@ record BackendStatusCheck(WatchdogSettings settings, DaemonView daemon) {
             LoginsCheck.sightings(LoginsCheck.targets(settings))
                     .forEach(one -> seen.put(one.id(), one));
         }
-        return findings(status, seen);
+        return findings(status, seen, new BackendRemedies(settings.replication().managed()));
     }
 
     /// @param known the status of the running daemon
     /// @param seen what the backends say of themselves
-    static List<CheckFinding> findings(Optional<Status> known, Map<Integer, BackendSighting> seen) {
+    static List<CheckFinding> findings(
+            Optional<Status> known, Map<Integer, BackendSighting> seen, BackendRemedies remedies) {
         List<Status.Backend> backends = known.map(Status::backends).orElse(List.of());
         if (backends.isEmpty()) {
             return skipped("needs the running daemon, which knows the backend status").alone();
@@ -46,19 +47,20 @@ record BackendStatusCheck(WatchdogSettings settings, DaemonView daemon) {
             }
             boolean late = sighting.isLate(seen.values());
             if (backend.isDown()) {
-                detached(sighting, served, late).ifPresent(found::add);
+                detached(sighting, served, late, remedies).ifPresent(found::add);
             } else if (late) {
-                found.add(attachedButLate(sighting.id()));
+                found.add(attachedButLate(sighting.id(), remedies));
             }
         }
         if (!served && found.stream().noneMatch(one -> one.result() == Result.FAIL)) {
-            found.add(withoutPrimary(seen));
+            found.add(withoutPrimary(seen, remedies));
         }
         return okIfNone(found, "there is a primary, and each backend that answers is attached");
     }
 
     /// Whoever promoted a standby beside a living primary would split the data.
-    private static CheckFinding withoutPrimary(Map<Integer, BackendSighting> seen) {
+    private static CheckFinding withoutPrimary(
+            Map<Integer, BackendSighting> seen, BackendRemedies remedies) {
         return seen.values().stream()
                 .filter(one -> one.role() == BackendRole.PRIMARY)
                 .findFirst()
@@ -73,32 +75,21 @@ record BackendStatusCheck(WatchdogSettings settings, DaemonView daemon) {
                 .orElseGet(() ->
                         fail(
                                 "no backend is the primary, so clients cannot write",
-                                "start the old primary and attach it, or promote a standby (pg_ctl promote)"));
+                                remedies.noPrimary()));
     }
 
-    private static CheckFinding attachedButLate(int id) {
+    private static CheckFinding attachedButLate(int id, BackendRemedies remedies) {
         return warn(
                 "backend "
                         + id
                         + " receives no WAL from the primary, so clients read stale data there",
-                "pcp_detach_node -n " + id + "; then " + catchUp(id));
-    }
-
-    private static String catchUp(int id) {
-        return "see its server log (a replication slot may be missing), or rebuild the standby from a base backup: "
-                + copy(id);
-    }
-
-    /// PostgreSQL must not run there: `pcp_recovery_node` would replace the files below it, and fail.
-    private static String copy(int id) {
-        return "stop PostgreSQL there, then run pcp_recovery_node -n " + id;
+                remedies.staleStandby(id));
     }
 
     private static Optional<CheckFinding> detached(
-            BackendSighting sighting, boolean served, boolean late) {
+            BackendSighting sighting, boolean served, boolean late, BackendRemedies remedies) {
         int id = sighting.id();
         String backend = "backend " + id;
-        String attach = "pcp_attach_node -n " + id;
         return switch (sighting.role()) {
             case PRIMARY ->
                     Optional.of(
@@ -107,25 +98,23 @@ record BackendStatusCheck(WatchdogSettings settings, DaemonView daemon) {
                                             backend
                                                     + " is a second primary; it is detached, but clients that connect to it directly"
                                                     + " write to the wrong server",
-                                            copy(id) + "; or run pg_rewind, then " + attach)
+                                            remedies.secondPrimary(id))
                                     : fail(
                                             "clients cannot write: "
                                                     + backend
                                                     + " is the only primary, and it is detached",
-                                            attach));
+                                            remedies.detachedPrimary(id)));
             case STANDBY ->
                     Optional.of(
                             late
                                     ? warn(
                                             backend
                                                     + " is detached, and receives no WAL from the primary",
-                                            catchUp(id))
+                                            remedies.notStreaming(id))
                                     : warn(
                                             backend
                                                     + " is a standby that answers, but it is detached",
-                                            "run "
-                                                    + attach
-                                                    + " if it follows the primary, or set auto_failback = on"));
+                                            remedies.detachedStandby(id)));
             case UNKNOWN -> Optional.empty();
         };
     }

@@ -31,12 +31,7 @@ final class FailoverCheck {
                     .alone();
         }
         List<CheckFinding> findings = new ArrayList<>();
-        findings.add(
-                forecast.ready()
-                        ? ok("backend " + forecast.successor() + " would be promoted")
-                        : fail(
-                                "a failover is not possible: " + forecast.obstacle(),
-                                "remove this obstacle; pgwatchdog status shows the state of each node and backend"));
+        findings.add(verdict(forecast));
         for (Status.Warning warning : status.get().additionalWarnings()) {
             findings.add(
                     warn(
@@ -45,7 +40,9 @@ final class FailoverCheck {
         }
         // A forecast that is not ready may know nothing about the primary's settings.
         boolean mayLoseCommits = forecast.ready() && !forecast.synchronous();
-        if (mayLoseCommits && synchronous != SynchronousSetting.OFF) {
+        boolean isExplained =
+                forecast.warnings().stream().anyMatch(one -> one.code().equals("commits-locally"));
+        if (mayLoseCommits && synchronous != SynchronousSetting.OFF && !isExplained) {
             findings.add(
                     warn(
                             "replication_synchronous is set, but commits do not wait for a standby",
@@ -54,8 +51,25 @@ final class FailoverCheck {
             findings.add(
                     warn(
                             "replication is asynchronous, and an automatic failover may lose any amount of WAL",
-                            "set replication_max_loss on each node, for example to 1MB, or set replication_synchronous = on"));
+                            "set replication_max_loss on each node, for example to 1MB"
+                                    + (isExplained
+                                            ? ""
+                                            : ", or set replication_synchronous = on")));
         }
         return findings;
+    }
+
+    private static CheckFinding verdict(Status.Failover forecast) {
+        if (forecast.ready()) {
+            return ok("backend " + forecast.successor() + " would be promoted");
+        }
+        String status = "pgwatchdog status shows the state of each node and backend";
+        return forecast.isUnknown()
+                ? warn(
+                        "it is unknown whether a failover would succeed: " + forecast.obstacle(),
+                        "run this again shortly; " + status)
+                : fail(
+                        "a failover is not possible: " + forecast.obstacle(),
+                        "remove this obstacle; " + status);
     }
 }

@@ -61,7 +61,8 @@ record LoginsCheck(WatchdogSettings settings) {
 
     private static void role(BackendSighting sighting, List<CheckFinding> findings) {
         String refuses = "backend " + sighting.id() + " refuses sr_check_user, ";
-        String remedy = "correct sr_check_user, sr_check_password, sr_check_database";
+        String remedy =
+                "correct sr_check_user, sr_check_password, sr_check_database, or pg_hba.conf";
         sighting.problem()
                 .filter(failed -> failed.kind() == FailureKind.REFUSES)
                 .map(failed ->
@@ -70,12 +71,12 @@ record LoginsCheck(WatchdogSettings settings) {
                                         refuses
                                                 + "so it is queried as health_check_user instead: "
                                                 + failed.reason(),
-                                        remedy)
+                                        LoginRemedy.of(failed.reason(), remedy))
                                 : fail(
                                         refuses
                                                 + "so a failover cannot find the new primary: "
                                                 + failed.reason(),
-                                        remedy))
+                                        LoginRemedy.of(failed.reason(), remedy)))
                 .ifPresent(findings::add);
     }
 
@@ -89,7 +90,9 @@ record LoginsCheck(WatchdogSettings settings) {
                                     + target.id()
                                     + " refuses health_check_user, so the check only verifies that the server responds: "
                                     + failed.reason(),
-                            "correct health_check_user, health_check_password, health_check_database"));
+                            LoginRemedy.of(
+                                    failed.reason(),
+                                    "correct health_check_user, health_check_password, health_check_database, or pg_hba.conf")));
         }
     }
 }

@@ -116,7 +116,9 @@ record ManagedReplicationCheck(WatchdogSettings settings, DaemonView daemon) {
                             name
                                     + " cannot be queried over its Unix-domain socket: "
                                     + e.getMessage(),
-                            "start the server, and allow the owner of its data directory to connect: 'local all postgres peer' in pg_hba.conf"));
+                            LoginRemedy.of(
+                                    String.valueOf(e.getMessage()),
+                                    "allow the owner of its data directory to connect: 'local all postgres peer' in pg_hba.conf")));
         }
         return findings;
     }
@@ -136,7 +138,7 @@ record ManagedReplicationCheck(WatchdogSettings settings, DaemonView daemon) {
     private static Optional<CheckFinding> login(
             ReplicationPlan plan, Prerequisites needs, String name, int other) {
         String remedy =
-                "if that backend is running, correct its pg_hba.conf or the password of "
+                "correct the pg_hba.conf of that backend, or the password and the VALID UNTIL of "
                         + plan.user();
         return needs.loginFailure(other)
                 .map(why ->
@@ -146,7 +148,7 @@ record ManagedReplicationCheck(WatchdogSettings settings, DaemonView daemon) {
                                         + other
                                         + ": "
                                         + why,
-                                remedy));
+                                LoginRemedy.of(why, remedy)));
     }
 
     /// A backend on whose host there is no node, or only a native one.

@@ -83,10 +83,10 @@ record NetworkChecks(WatchdogSettings settings) {
                 settings.bridge().backends().stream()
                         .filter(BridgeSettings.Backend::isUsed)
                         .toList(),
-                NetworkChecks::backend);
+                this::backend);
     }
 
-    private static CheckFinding backend(BridgeSettings.Backend backend) {
+    private CheckFinding backend(BridgeSettings.Backend backend) {
         String where =
                 "backend " + backend.id() + " at " + new Endpoint(backend.host(), backend.port());
         if (backend.host().startsWith("/")) {
@@ -115,11 +115,8 @@ record NetworkChecks(WatchdogSettings settings) {
         };
     }
 
-    /// An old primary that is merely started is a second one.
-    private static String start(int backend) {
-        return "start PostgreSQL on that host; if it was the primary and another server has been promoted, rebuild it instead:"
-                + " pcp_recovery_node -n "
-                + backend;
+    private String start(int backend) {
+        return new BackendRemedies(settings.replication().managed()).stopped(backend);
     }
 
     /// A server whose processes hang still accepts connections: its kernel does.

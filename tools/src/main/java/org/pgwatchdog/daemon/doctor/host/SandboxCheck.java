@@ -79,7 +79,7 @@ record SandboxCheck(NodeSubject subject) {
                                     + backend.id()
                                     + ": commands cannot write to "
                                     + directory
-                                    + ", which is read-only only for this process: pg_ctl promote would fail",
+                                    + ", which is read-only only for this process: a promotion would fail",
                             "remove ProtectSystem= from the service's unit, or add ReadWritePaths="
                                     + directory));
         }

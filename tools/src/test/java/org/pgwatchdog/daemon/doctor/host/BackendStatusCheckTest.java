@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pgwatchdog.bridge.engine.BackendRole;
 import org.pgwatchdog.bridge.health.BackendSighting;
 import org.pgwatchdog.bridge.health.WalReceiver;
@@ -18,6 +20,27 @@ import org.pgwatchdog.daemon.doctor.check.Result;
 class BackendStatusCheckTest {
     private static final long WRITTEN = 200;
     private static final WalReceiver STREAMING = new WalReceiver("streaming", "");
+
+    private boolean managed;
+
+    @ParameterizedTest
+    @CsvSource({
+        "primary, down, STANDBY, 200",
+        "primary, down, STANDBY, 100",
+        "primary, up, STANDBY, 100",
+        "primary, down, PRIMARY, 100",
+        "standby, down, PRIMARY, 100"
+    })
+    void managedClusterGetsNoAdviceToBypassPgwatchdog(
+            String role, String status, BackendRole actual, long position) {
+        managed = true;
+
+        assertThat(
+                        finding("up", role, status, sighting(1, actual, position, Optional.empty()))
+                                .remedy())
+                .contains("pgwatchdog status")
+                .doesNotContain("pg_ctl", "pcp_", "pg_rewind", "auto_failback");
+    }
 
     @Test
     void attachedBackendsAreFine() {
@@ -99,8 +122,7 @@ class BackendStatusCheckTest {
                 .isEqualTo(Result.FAIL);
     }
 
-    private static CheckFinding finding(
-            String status, String role, String other, BackendRole otherRole) {
+    private CheckFinding finding(String status, String role, String other, BackendRole otherRole) {
         return finding(status, role, other, sighting(1, otherRole, 100, Optional.of(STREAMING)));
     }
 
@@ -120,7 +142,7 @@ class BackendStatusCheckTest {
                 Optional.empty());
     }
 
-    private static CheckFinding finding(
+    private CheckFinding finding(
             String status, String role, String other, BackendSighting otherSighting) {
         String document =
                 "{\"backends\":[{\"id\":0,\"status\":\"%s\",\"role\":\"%s\"},{\"id\":1,\"status\":\"%s\",\"role\":\"standby\"}]}"
@@ -132,7 +154,8 @@ class BackendStatusCheckTest {
                                 0,
                                 sighting(0, BackendRole.PRIMARY, WRITTEN, Optional.empty()),
                                 1,
-                                otherSighting));
+                                otherSighting),
+                        new BackendRemedies(managed));
         return found.getFirst();
     }
 }

@@ -68,6 +68,19 @@ class FailoverCheckTest {
     }
 
     @Test
+    void anUnknownPredictionIsAWarning() {
+        assertThat(
+                        findings(
+                                "{failover:{ready:false,verdict:unknown,obstacle:'node 2 is silent'}}",
+                                -1))
+                .singleElement()
+                .satisfies(found -> {
+                    assertThat(found.result()).isEqualTo(Result.WARN);
+                    assertThat(found.text()).contains("unknown", "node 2 is silent");
+                });
+    }
+
+    @Test
     void theCheckIsSkippedWithoutAForecast() {
         assertThat(findings("{}", -1))
                 .extracting(CheckFinding::result)

@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.doctor.check.Result;
@@ -33,6 +35,24 @@ class LoginsCheckTest {
             assertThat(result(port, "ALLOW_TO_FAILOVER")).isEqualTo(Result.FAIL);
             assertThat(result(port, "ALWAYS_PRIMARY|DISALLOW_TO_FAILOVER")).isEqualTo(Result.OK);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    could not write init file: No space left on device | free some space
+                    /tmp/query.sql: Read-only file system              | repair the file system
+                    sorry, too many clients already                    | end some sessions
+                    the database system is starting up                 | wait
+                    permission denied for database "postgres"          | grant the role CONNECT
+                    Connection refused                                 | check that the server is running
+                    Peer authentication failed for user "postgres"     | edit pg_hba.conf
+                    no pg_hba.conf entry for host "192.0.2.1"          | edit pg_hba.conf
+                    """)
+    void remedyFitsTheError(String error, String remedy) {
+        assertThat(LoginRemedy.of(error, "edit pg_hba.conf")).startsWith(remedy);
     }
 
     private Result result(int port, String flag) throws Exception {
