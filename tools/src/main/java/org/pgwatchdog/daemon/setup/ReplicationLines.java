@@ -70,6 +70,12 @@ final class ReplicationLines {
         } else {
             refuseOptionsOfANewCluster();
             dataDirectories(own);
+            boolean grows =
+                    NodeListChange.appliesTo(conf, request)
+                            && request.nodes().size() > conf.nodes().size();
+            if (grows && !conf.text(SynchronousSetting.NAME).map(PgpoolConf::isOff).orElse(true)) {
+                synchronousCount(own, request.nodes().size());
+            }
         }
         roles.addTo(own, forPool, isNew());
     }
@@ -156,6 +162,21 @@ final class ReplicationLines {
                     SynchronousSetting.NAME,
                     "on",
                     "no automatic failover loses an acknowledged commit");
+        }
+        if (!request.replication().asynchronous()
+                && !conf.text(SynchronousSetting.NAME).map(PgpoolConf::isOff).orElse(false)) {
+            synchronousCount(own, nodes.size());
+        }
+    }
+
+    /// Enough standbys must confirm each commit for it to survive every failure that leaves a quorum.
+    private void synchronousCount(OwnFile own, int backends) {
+        int count = (backends - 1) / 2;
+        if (count > 1 && conf.value(SynchronousSetting.COUNT).isEmpty()) {
+            own.add(
+                    SynchronousSetting.COUNT,
+                    Integer.toString(count),
+                    "a failover is still possible after the loss of this many hosts");
         }
     }
 

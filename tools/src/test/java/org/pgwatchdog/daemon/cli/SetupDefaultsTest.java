@@ -81,6 +81,20 @@ class SetupDefaultsTest {
     }
 
     @Test
+    void fiveHostsHaveTwoSynchronousStandbys() {
+        String four = THREE + ",192.0.2.11";
+        String five = four + ",192.0.2.12";
+        String line = "replication_synchronous_count = 2";
+        assertThat(setup(0, five, PRIMARY, "--dry-run")).contains(line);
+        assertThat(setup(0, five, PRIMARY, "--dry-run", "--asynchronous")).doesNotContain(line);
+        assertThat(setup(0, four, PRIMARY)).doesNotContain("replication_synchronous_count");
+
+        setup(0, five, "--edit-postgresql");
+
+        assertThat(own).content().contains(line);
+    }
+
+    @Test
     void optionsChooseAsynchronousReplicationAndLoadBalancing() {
         assertThat(setup(2, THREE, "--asynchronous")).contains("need --primary");
 
