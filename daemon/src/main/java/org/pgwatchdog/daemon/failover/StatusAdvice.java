@@ -36,7 +36,7 @@ record StatusAdvice(
         }
         if (!view.inTouch()) {
             return Optional.of(
-                    "no standby can be promoted without a leader that has a quorum; check the network, and start"
+                    "none answers this node, and no standby can be promoted without a leader that has a quorum; check the network, and start"
                             + " pgwatchdog and Pgpool-II on "
                             + (missingNodes.isEmpty()
                                     ? "all nodes"
