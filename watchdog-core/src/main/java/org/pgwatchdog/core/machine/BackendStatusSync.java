@@ -165,7 +165,17 @@ final class BackendStatusSync {
 
     /// Whether this leader has a quorum with leases, but no majority has told it yet what it knows.
     boolean isAsking() {
-        return asksMajority() && cluster.hasQuorum() && cluster.lease().electedTerm() > gatheredIn;
+        return cluster.hasQuorum() && awaitsMajority();
+    }
+
+    private boolean awaitsMajority() {
+        return asksMajority() && cluster.lease().electedTerm() > gatheredIn;
+    }
+
+    /// Whether permits may rest on the known backend status. The votes give a new leader its lease before the voters have
+    /// joined it and form a quorum. In between, its status may still name a primary that has been replaced.
+    boolean isGathered() {
+        return isSettled() && !(awaitsMajority() && cluster.lease().permits());
     }
 
     /// Whether the known backend status is reliable enough for decisions.
@@ -175,7 +185,7 @@ final class BackendStatusSync {
 
     /// Whether this leader has learned from a majority which primary was the last, and no failover was left unfinished.
     boolean isCertain() {
-        return isSettled() && !forgotten && cluster.pendingFailovers().unfinished().isEmpty();
+        return isGathered() && !forgotten && cluster.pendingFailovers().unfinished().isEmpty();
     }
 
     /// Makes the leader's own backend status that of the cluster, once there is a quorum and nobody has a newer one.

@@ -247,7 +247,7 @@ final class FailoverRequests {
         if (cluster.witness().isOn()) {
             cluster.witness().statusShared(statusSync.isSameEverywhere());
         }
-        cluster.permits().tick(statusSync.isSettled(), statusSync.isCertain());
+        cluster.permits().tick(statusSync.isGathered(), statusSync.isCertain());
     }
 
     /// Tells a new standby which failovers are in progress, because it may be the next leader.
