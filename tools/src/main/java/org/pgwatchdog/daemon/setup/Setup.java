@@ -439,7 +439,19 @@ public final class Setup {
                 return "nothing on this host, because PostgreSQL has reloaded pg_hba.conf";
             }
         }
-        return "systemctl enable pgwatchdog && systemctl restart "
+        return startCommand(postgres, settings, service);
+    }
+
+    /// @param service the unit of Pgpool-II
+    private String startCommand(
+            PostgresChanges postgres, WatchdogSettings settings, String service) {
+        Optional<String> installed = Optional.of(service).filter(host.services()::contains);
+        List<String> enabled =
+                new ArrayList<>(DisabledUnits.of(request.root(), settings, installed));
+        enabled.add("pgwatchdog");
+        return "systemctl enable "
+                + String.join(" ", enabled)
+                + " && systemctl restart "
                 + String.join(
                         " ",
                         Stream.concat(

@@ -95,6 +95,25 @@ class SetupDefaultsTest {
     }
 
     @Test
+    void lastCommandEnablesTheUnitsThatWouldNotStartAtBoot() throws IOException {
+        Files.delete(root.resolve("var/lib/pgsql/data/postmaster.pid"));
+        debianCluster(15, 5432);
+        List<Path> units =
+                List.of(
+                        write("lib/systemd/system/pgpool2.service", ""),
+                        write("lib/systemd/system/postgresql.service", ""));
+        assertThat(setup(0, THREE, PRIMARY))
+                .contains("next: systemctl enable postgresql@15-main pgpool2 pgwatchdog &&");
+
+        Path wants =
+                Files.createDirectories(root.resolve("etc/systemd/system/multi-user.target.wants"));
+        for (Path unit : units) {
+            Files.createSymbolicLink(wants.resolve(unit.getFileName()), unit);
+        }
+        assertThat(setup(0)).contains("next: systemctl enable pgwatchdog &&");
+    }
+
+    @Test
     void optionsChooseAsynchronousReplicationAndLoadBalancing() {
         assertThat(setup(2, THREE, "--asynchronous")).contains("need --primary");
 
