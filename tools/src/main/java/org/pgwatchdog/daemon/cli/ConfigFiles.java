@@ -87,7 +87,8 @@ final class ConfigFiles {
                 : List.of();
     }
 
-    private boolean areOfService() {
+    /// Whether the service of this host reads these files.
+    boolean areOfService() {
         List<Path> service = StandardFiles.find();
         return files().stream()
                 .allMatch(file -> service.stream().anyMatch(one -> isSame(file, one)));

@@ -1,11 +1,13 @@
 package org.pgwatchdog.daemon.cli;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ import org.pgwatchdog.daemon.doctor.DoctorReport;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
 import org.pgwatchdog.daemon.doctor.host.NodeSubject;
+import org.pgwatchdog.daemon.service.BootUnits;
 import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.daemon.wiring.UserFiles;
@@ -98,6 +101,7 @@ final class DoctorCommand implements Callable<Integer> {
         var request =
                 new ControlRequest.Doctor(DaemonChecks.absolute(config.files()), fix, timeLeft());
         Supplier<CheckFinding> from;
+        Optional<CheckFinding> stopped = Optional.empty();
         try {
             ControlAnswer answer = ControlClient.exchange(daemon.socket(), request);
             if (answer.done()) {
@@ -115,8 +119,23 @@ final class DoctorCommand implements Callable<Integer> {
         } catch (IOException failed) {
             LocalDaemon.State state = daemon.stateAfter(failed);
             from = () -> notByDaemon(failed, state);
+            if (state == LocalDaemon.State.ABSENT && config.areOfService()) {
+                stopped = stoppedService(Path.of("/"));
+            }
         }
-        return examineHere(settings).after(from.get().of(EXAMINER));
+        DoctorReport report = examineHere(settings);
+        return stopped.map(report::after).orElse(report).after(from.get().of(EXAMINER));
+    }
+
+    /// The finding for a daemon that is not running. Empty if its service is not enabled, as before the first start.
+    static Optional<CheckFinding> stoppedService(Path root) {
+        return new BootUnits(root).remedy("pgwatchdog.service").isPresent()
+                ? Optional.empty()
+                : Optional.of(
+                        CheckFinding.fail(
+                                        "the service pgwatchdog is enabled but not running, so this node can neither vote nor take over",
+                                        "systemctl start pgwatchdog; journalctl -u pgwatchdog shows why it has stopped")
+                                .of("service"));
     }
 
     /// Root makes the checks as the service's user, because they run what the configuration and the data directory name.

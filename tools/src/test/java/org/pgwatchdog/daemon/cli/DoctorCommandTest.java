@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.daemon.control.ControlSocketPath;
+import org.pgwatchdog.daemon.doctor.check.Result;
 import org.pgwatchdog.session.testing.FreePorts;
 
 class DoctorCommandTest {
@@ -45,6 +46,20 @@ class DoctorCommandTest {
                                         .formatted(FreePorts.next(), directory)
                                 + more)
                 .toString();
+    }
+
+    @Test
+    void stoppedServiceFailsOnlyIfItIsEnabled() throws IOException {
+        assertThat(DoctorCommand.stoppedService(directory)).isEmpty();
+
+        Path wants =
+                Files.createDirectories(
+                        directory.resolve("etc/systemd/system/multi-user.target.wants"));
+        Files.createSymbolicLink(
+                wants.resolve("pgwatchdog.service"), Path.of("../pgwatchdog.service"));
+
+        assertThat(DoctorCommand.stoppedService(directory).orElseThrow().result())
+                .isEqualTo(Result.FAIL);
     }
 
     @Test

@@ -32,6 +32,13 @@ final class FailoverCheck {
         }
         List<CheckFinding> findings = new ArrayList<>();
         findings.add(verdict(forecast));
+        Status.Clients clients = status.get().clients();
+        if (clients != null && clients.state().equals("not-served") && !clients.pending()) {
+            findings.add(
+                    fail(
+                            "clients are not served: " + clients.detail(),
+                            "see pgwatchdog status, and the log of Pgpool-II on the leader"));
+        }
         for (Status.Warning warning : status.get().additionalWarnings()) {
             findings.add(
                     warn(

@@ -90,7 +90,9 @@ public final class HostChecks {
                         .map(problem ->
                                 fail(
                                         problem,
-                                        "check wd_authkey first, which must be the same on all nodes"));
+                                        problem.contains("duplicate")
+                                                ? "let only one host run as that node"
+                                                : "check wd_authkey first, which must be the same on all nodes"));
         return Stream.concat(refusals, network.peers().stream()).toList();
     }
 

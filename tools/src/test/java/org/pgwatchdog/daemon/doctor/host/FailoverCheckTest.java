@@ -81,6 +81,16 @@ class FailoverCheckTest {
     }
 
     @Test
+    void anOutageFailsAlthoughTheFailoverIsReady() {
+        assertThat(
+                        findings(
+                                "{failover:{ready:true,synchronous:true},clients:{state:'not-served',detail:refused}}",
+                                -1))
+                .extracting(CheckFinding::result)
+                .containsExactly(Result.OK, Result.FAIL);
+    }
+
+    @Test
     void theCheckIsSkippedWithoutAForecast() {
         assertThat(findings("{}", -1))
                 .extracting(CheckFinding::result)
