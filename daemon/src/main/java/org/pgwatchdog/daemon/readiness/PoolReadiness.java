@@ -46,6 +46,9 @@ import org.pgwatchdog.session.SessionException;
 record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions options) {
     private static final Duration LIMIT = Duration.ofSeconds(3);
 
+    /// The SQLSTATE with which a standby refuses a serializable transaction.
+    private static final String NOT_ON_A_STANDBY = "0A000";
+
     /// The files on which the results depend.
     List<Path> files() {
         BridgeSettings bridge = settings.bridge();
@@ -144,6 +147,16 @@ record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions opti
             return Optional.empty();
         } catch (SessionException e) {
             String who = "the " + check + "_user of " + name() + ": " + e.getMessage();
+            if (e.sqlState().equals(Optional.of(NOT_ON_A_STANDBY))) {
+                return Optional.of(
+                        HostFinding.warns(
+                                Step.SERVE,
+                                target.id(),
+                                Code.LOGIN_REFUSED,
+                                "until it is promoted, backend " + target.id() + " refuses " + who,
+                                "set default_transaction_isolation = 'read committed' for the role "
+                                        + as.user()));
+            }
             return Optional.of(
                     e.kind() == FailureKind.REFUSES
                             ? HostFinding.fails(
