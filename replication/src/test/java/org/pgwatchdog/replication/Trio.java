@@ -64,6 +64,9 @@ final class Trio implements AutoCloseable {
     /// Why the watchdogs would not begin a failover.
     volatile Optional<String> obstacle = Optional.empty();
 
+    /// The results of the readiness checks, which only a daemon collects.
+    volatile Optional<EvidenceSource> evidence = Optional.empty();
+
     long slotLimit = 1L << 30;
     boolean autoCopy;
     FailoverLimits limits = FailoverLimits.NONE;
@@ -473,6 +476,11 @@ final class Trio implements AutoCloseable {
         @Override
         public boolean hasDaemon(int backend) {
             return nodes.containsKey(backend);
+        }
+
+        @Override
+        public Optional<EvidenceSource> evidence() {
+            return evidence;
         }
 
         @Override

@@ -1,0 +1,88 @@
+package org.pgwatchdog.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.HostFinding.Result;
+import org.pgwatchdog.replication.rules.HostFinding.Step;
+import org.pgwatchdog.replication.rules.Trouble.Code;
+
+/// The checks of backend 1 on real servers. The changes accumulate.
+final class ServerReadinessTest {
+    private static final ClusterView VIEW = new ClusterView(true, false, 0, Set.of(0, 1, 2));
+    private static final ServerReadiness.Clients CLIENTS =
+            new ServerReadiness.Clients(
+                    List.of(), List.of(InetAddress.ofLiteral("127.0.0.1")), false, false);
+
+    @Test
+    void eachChangeAltersTheFingerprintAndIsFound() throws Exception {
+        try (Trio trio = new Trio().form()) {
+            Prerequisites needs = trio.prerequisites(0);
+            needs.grant(needs.ofComparison(), "");
+            trio.sql(0, "CREATE ROLE staff; CREATE ROLE app LOGIN IN ROLE staff");
+            ServerReadiness standby = trio.node(1).readiness().getFirst();
+            trio.until("no findings", () -> standby.check(VIEW, CLIENTS, true).isEmpty());
+
+            expect(
+                    trio,
+                    standby,
+                    1,
+                    "ALTER SYSTEM SET bytea_output = 'escape'",
+                    "PROMOTE WARNS 1 bytea_output");
+            expect(
+                    trio,
+                    standby,
+                    1,
+                    "ALTER SYSTEM SET default_transaction_read_only = on",
+                    "PROMOTE FAILS 1 .*read_only");
+            expect(
+                    trio,
+                    standby,
+                    1,
+                    "SELECT pg_create_physical_replication_slot('s' || n) FROM generate_series(1, 9) n",
+                    "PROMOTE FAILS 1 max_replication_slots");
+            trio.sh("sed -i '1i host all +staff 127.0.0.0/8 reject' d1/pg_hba.conf");
+            expect(trio, standby, 1, "SELECT", "ADMIT FAILS 1 .*the user app");
+            expect(
+                    trio,
+                    standby,
+                    0,
+                    "ALTER ROLE pgwatchdog VALID UNTIL '2020-01-01'",
+                    "FOLLOW FAILS 2 .*password");
+
+            assertThat(standby.check(VIEW, CLIENTS, true))
+                    .as("the last comparison outlasts the access to the primary")
+                    .anyMatch(one -> one.step() == Step.ADMIT)
+                    .anyMatch(one -> one.result() == Result.UNCHECKED);
+            assertThat(trio.node(0).readiness().getFirst().check(VIEW, CLIENTS, true))
+                    .anyMatch(one -> one.trouble().code() == Code.ROLE_EXPIRY);
+        }
+    }
+
+    private static void expect(
+            Trio trio, ServerReadiness standby, int backend, String change, String finding)
+            throws IOException {
+        String before = standby.fingerprint(List.of());
+        trio.sql(backend, change + "; SELECT pg_reload_conf()");
+        trio.until(
+                "another fingerprint after " + change,
+                () -> !standby.fingerprint(List.of()).equals(before));
+        trio.until(
+                finding,
+                () ->
+                        standby.check(VIEW, CLIENTS, true).stream()
+                                .map(one ->
+                                        "%s %s %d %s"
+                                                .formatted(
+                                                        one.step(),
+                                                        one.result(),
+                                                        one.backend(),
+                                                        one.trouble()))
+                                .anyMatch(text -> text.matches(finding + ".*")));
+    }
+}
