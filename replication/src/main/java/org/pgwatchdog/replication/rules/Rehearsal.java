@@ -25,6 +25,7 @@ public final class Rehearsal {
     private final Report primary;
     private final Succession succession;
     private final boolean mayCommitAlone;
+    private final boolean isManaged;
     private final SortedMap<Integer, Report> reports = new TreeMap<>();
 
     private Rehearsal(
@@ -41,6 +42,7 @@ public final class Rehearsal {
                 new Succession(
                         names, new Succession.Wish(primary.backend(), -1, false, primary), limits);
         this.mayCommitAlone = record.isInUse() && limits.synchronous() == SynchronousMode.ON;
+        this.isManaged = record.isInUse();
         succession.recordIs(record);
         current.forEach(one -> reports.put(one.backend(), one));
         reports.put(primary.backend(), Report.unknown(primary.backend()));
@@ -163,7 +165,9 @@ public final class Rehearsal {
                         .filter(one -> canFollow(one, successor))
                         .filter(one -> required.includes(names.getOrDefault(one.backend(), "")))
                         .count();
-        return mayCommitAlone || available >= required.count()
+        // With a cluster record, the new primary lowers the number of confirming standbys.
+        int needed = isManaged ? Math.min(1, required.count()) : required.count();
+        return mayCommitAlone || available >= needed
                 ? ""
                 : "backend "
                         + backend
