@@ -11,6 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
@@ -29,6 +31,7 @@ import org.pgwatchdog.daemon.status.Version;
 import org.pgwatchdog.daemon.status.VipFigures;
 import org.pgwatchdog.daemon.status.VipReport;
 import org.pgwatchdog.daemon.wiring.RunOptions;
+import org.pgwatchdog.replication.rules.Forecast;
 
 /// The reports of a running node: status, metrics, flight recorder dump, `doctor`. Thread-safe; [#examine] and [#dump]
 /// block.
@@ -54,6 +57,8 @@ record NodeReports(
 
     /// How long a report waits for the core.
     private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    private static final Duration RETRY = Duration.ofMillis(250);
 
     private static final String VERSION = Version.text();
 
@@ -88,8 +93,27 @@ record NodeReports(
     /// Runs `pgwatchdog doctor` for this node; blocks.
     ControlAnswer examine(ControlRequest.Doctor request) {
         // Requested first, so that it does not compete with the checks for the CPU.
-        CompletableFuture<String> status = status().thenApply(StatusDocument::toJson);
+        CompletableFuture<String> status =
+                settledStatus(new TimeLimit(request.limit().dividedBy(3)))
+                        .thenApply(StatusDocument::toJson);
         return Tools.load().examine(options, request, status);
+    }
+
+    /// Asks again while the readiness checks are in progress, until the time is over.
+    private CompletableFuture<StatusDocument> settledStatus(TimeLimit time) {
+        return status().thenComposeAsync(
+                        now -> {
+                            boolean pending =
+                                    now.backends()
+                                            .replication()
+                                            .forecast()
+                                            .filter(it -> it.obstacle().equals(Forecast.PENDING))
+                                            .isPresent();
+                            return pending && !time.spent() && Waits.sleep(RETRY)
+                                    ? settledStatus(time)
+                                    : CompletableFuture.completedFuture(now);
+                        },
+                        NodeReports::inBackground);
     }
 
     /// Writes the flight recorder to a new file.

@@ -20,6 +20,9 @@ public record Forecast(
         String obstacle,
         List<Warning> warnings,
         boolean unchecked) {
+    /// The obstacle while checks are in progress, so that it is worth asking again.
+    public static final String PENDING = "the nodes have not finished checking their hosts";
+
     /// A problem of one backend.
     public record Warning(int backend, Trouble trouble) {}
 

@@ -12,6 +12,7 @@ import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.status.HistoryEntry;
+import org.pgwatchdog.replication.rules.Forecast;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -64,7 +65,8 @@ final class StatusCommand extends DaemonCommand {
         }
     }
 
-    /// The daemon does not wait for a slow login through the virtual IP, but a person who asks once needs its result.
+    /// The daemon does not wait for a slow login through the virtual IP or for the readiness checks, but a person who asks
+    /// once needs their results.
     private ControlAnswer status() throws IOException, BadConfiguration {
         var time = new TimeLimit(json || watch ? Duration.ZERO : LIMIT);
         ControlAnswer answer;
@@ -75,8 +77,14 @@ final class StatusCommand extends DaemonCommand {
     }
 
     private static boolean isPending(ControlAnswer answer) {
-        Status.Clients clients = answer.done() ? Status.of(answer.data()).clients() : null;
-        return clients != null && clients.pending();
+        if (!answer.done()) {
+            return false;
+        }
+        Status status = Status.of(answer.data());
+        Status.Clients clients = status.clients();
+        Status.Failover failover = status.failover();
+        return (clients != null && clients.pending())
+                || (failover != null && Forecast.PENDING.equals(failover.obstacle()));
     }
 
     private String text(Status status) throws IOException, BadConfiguration {
