@@ -118,6 +118,7 @@ public final class ServerReadiness {
             certificateExpiry(state, clients).ifPresent(found::add);
             if (backend == view.primary()) {
                 differences = List.of();
+                standbyAhead(state).ifPresent(found::add);
                 found.addAll(roleExpiry(clients.checkRoles()));
             } else {
                 found.addAll(capacity(state));
@@ -165,7 +166,7 @@ public final class ServerReadiness {
 
         List<String> state;
         try {
-            state = session.row(10, stateQuery(checkRoles, privileged));
+            state = session.row(11, stateQuery(checkRoles, privileged));
         } catch (IOException e) {
             superuser = false;
             throw e;
@@ -181,7 +182,10 @@ public final class ServerReadiness {
             WHERE backend_type = 'walsender' AND application_name NOT IN ('', %s)),
           current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots WHERE slot_name NOT IN (%s)),
           CASE WHEN current_setting('ssl')::bool THEN current_setting('ssl_cert_file') END,
-          current_setting('is_superuser'), pg_postmaster_start_time(), pg_is_in_recovery(),
+          current_setting('is_superuser'),
+          CASE WHEN NOT pg_is_in_recovery() THEN (SELECT min(application_name) FROM pg_stat_replication
+            WHERE application_name IN (%1$s) AND flush_lsn > pg_current_wal_flush_lsn()) END,
+          pg_postmaster_start_time(), pg_is_in_recovery(),
           (SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend')
             >= current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int,
           (SELECT string_agg(concat(%s, rolvaliduntil < now()), ',' ORDER BY oid) FROM %s r WHERE rolname IN (%s)),
@@ -238,6 +242,22 @@ public final class ServerReadiness {
                                     "check pg_hba.conf of backend %d, and the password, VALID UNTIL and attributes of the role %s"
                                             .formatted(successor, plan.user())));
         }
+    }
+
+    /// A standby that is ahead of its primary appears to stream, but does not replay the new commits.
+    private Optional<HostFinding> standbyAhead(List<String> state) {
+        return Optional.of(plan.backendNamed(state.get(4)))
+                .filter(id -> id >= 0)
+                .map(id ->
+                        HostFinding.fails(
+                                Step.REPLICATE,
+                                id,
+                                Code.AHEAD_OF_PRIMARY,
+                                "backend "
+                                        + id
+                                        + " has more WAL than the primary, so it does not get new commits",
+                                "if the primary was restored on purpose, run: pgwatchdog database copy "
+                                        + id));
     }
 
     private List<HostFinding> capacity(List<String> state) {

@@ -12,7 +12,7 @@ import org.pgwatchdog.replication.rules.HostFinding.Result;
 import org.pgwatchdog.replication.rules.HostFinding.Step;
 import org.pgwatchdog.replication.rules.Trouble.Code;
 
-/// The checks of backend 1 on real servers. The changes accumulate.
+/// The readiness checks on real servers.
 final class ServerReadinessTest {
     private static final ClusterView VIEW = new ClusterView(true, false, 0, Set.of(0, 1, 2));
     private static final ServerReadiness.Clients CLIENTS =
@@ -61,6 +61,31 @@ final class ServerReadinessTest {
                     .anyMatch(one -> one.result() == Result.UNCHECKED);
             assertThat(trio.node(0).readiness().getFirst().check(VIEW, CLIENTS, true))
                     .anyMatch(one -> one.trouble().code() == Code.ROLE_EXPIRY);
+        }
+    }
+
+    @Test
+    void aPrimaryThatWasSetBackFindsItsStandbysAhead() throws Exception {
+        try (Trio trio = new Trio().form()) {
+            trio.maintenance = true;
+            trio.stop(0, "fast");
+            trio.sh("cp -a d0 cold");
+            trio.start(0);
+            trio.sql(0, "INSERT INTO written SELECT generate_series(1, 10000)");
+            trio.until(
+                    "the rows", () -> trio.sql(1, "SELECT count(*) FROM written").equals("10000"));
+            ServerReadiness primary = trio.node(0).readiness().getFirst();
+            assertThat(primary.check(VIEW, CLIENTS, true))
+                    .noneMatch(one -> one.step() == Step.REPLICATE);
+
+            trio.stop(0, "fast");
+            trio.sh("mv d0 later; mv cold d0");
+            trio.start(0);
+            trio.until(
+                    "a standby that is ahead",
+                    () ->
+                            primary.check(VIEW, CLIENTS, true).stream()
+                                    .anyMatch(one -> one.step() == Step.REPLICATE));
         }
     }
 

@@ -92,9 +92,7 @@ public record Evidence(
     /// Completes the result of a [Rehearsal]. Every finding that is not the obstacle becomes a warning.
     public Forecast applyTo(Forecast forecast) {
         if (!current || forecast.primary() != view.primary()) {
-            return forecast.isReady()
-                    ? forecast.undecided("the nodes have not finished checking their hosts")
-                    : forecast;
+            return forecast.isReady() ? forecast.undecided(Forecast.PENDING) : forecast;
         }
         Optional<HostFinding> obstacle =
                 forecast.isReady() ? obstacle(forecast.successor()) : Optional.empty();
@@ -128,7 +126,7 @@ public record Evidence(
                         .filter(one ->
                                 !expiredNow || one.trouble().code() != Code.CERTIFICATE_EXPIRY);
         return worst(
-                        Stream.of(storage(hosts), pools, ofServers(hosts, successor))
+                        Stream.of(replication(), storage(hosts), pools, ofServers(hosts, successor))
                                 .flatMap(Function.identity())
                                 .filter(one ->
                                         one.step() != Step.ADMIT || one.backend() == successor)
@@ -148,6 +146,7 @@ public record Evidence(
     private Optional<HostFinding> obstacle(int successor) {
         return worst(
                 Stream.of(
+                                replication(),
                                 election(),
                                 storage(remaining()),
                                 ofPools(successor),
@@ -172,6 +171,11 @@ public record Evidence(
     /// The leadership stays where it is, or follows the primary.
     private boolean isLikelyLeader(Host host, int successor) {
         return host.node() == leader || host.backends().contains(successor);
+    }
+
+    /// Only the primary's host can check this step.
+    private Stream<HostFinding> replication() {
+        return hosts.stream().flatMap(host -> host.problems(Step.REPLICATE));
     }
 
     private Stream<HostFinding> election() {

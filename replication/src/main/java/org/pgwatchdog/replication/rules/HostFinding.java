@@ -15,6 +15,8 @@ public record HostFinding(Step step, Result result, int backend, Trouble trouble
 
     /// What a failover needs from a host. The names are sent to other nodes, so they must not change.
     public enum Step {
+        /// The standbys receive what the primary commits.
+        REPLICATE,
         /// The node can become the leader and assign the virtual IP.
         LEAD,
         /// The node can store its votes and the cluster record.
