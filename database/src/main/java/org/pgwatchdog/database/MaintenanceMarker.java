@@ -44,8 +44,11 @@ public record MaintenanceMarker(Path stateDirectory) {
         return content().equals(Optional.of(bootId()));
     }
 
+    /// A container keeps the kernel's ID across its own boots, so the start time of process 1 is added; zero if that is hidden.
     private static String bootId() throws IOException {
-        return new String(PermitFile.boot(), StandardCharsets.US_ASCII);
+        return new String(PermitFile.boot(), StandardCharsets.US_ASCII)
+                + " "
+                + ProcessStat.started(1);
     }
 
     /// How often the cluster has ended maintenance mode, as far as this host knows; zero if that cannot be read.

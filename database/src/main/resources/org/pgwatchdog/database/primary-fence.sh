@@ -174,8 +174,12 @@ is_disabled() {
 # The other nodes may have ended maintenance mode and promoted a standby while this host was down (MaintenanceMarker).
 # A start as a standby would be safe too, but would empty the unlogged tables and require a promotion.
 defer_primary_after_boot() {
+    read -r boot </proc/sys/kernel/random/boot_id
+    # The start time of process 1 counts only if both this script and pgwatchdog can read it.
+    init=$(sed 's/.*) //' /proc/1/stat 2>/dev/null | cut -d ' ' -f 20)
     case $(cat "$state/maintenance" 2>/dev/null) in
-        "" | "$(cat /proc/sys/kernel/random/boot_id)") return ;;
+        "" | "$boot 0" | "$boot $init") return ;;
+        "$boot "*) [ -n "$init" ] || return 0 ;;
     esac
     if [ ! -e "$state/manage-replication" ] || [ -e "$data/standby.signal" ] || is_disabled; then
         return

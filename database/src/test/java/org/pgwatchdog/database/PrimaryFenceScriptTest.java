@@ -89,6 +89,10 @@ class PrimaryFenceScriptTest {
         StandbyStart.setManaged(state, true);
         Files.writeString(state.resolve("maintenance"), "an-earlier-boot\n");
         beforeStart(1);
+        marker.set(true);
+        String otherContainer = Files.readString(state.resolve("maintenance")).strip() + "1";
+        Files.writeString(state.resolve("maintenance"), otherContainer);
+        beforeStart(1);
 
         marker.set(true);
         beforeStart();
