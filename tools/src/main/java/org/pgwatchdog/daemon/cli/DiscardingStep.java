@@ -1,9 +1,10 @@
 package org.pgwatchdog.daemon.cli;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.pgwatchdog.daemon.client.LocalDaemon;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.replication.Order;
@@ -12,6 +13,8 @@ import picocli.CommandLine.Option;
 
 /// A command that can discard data. It first says on standard error what would be lost, and how to keep it.
 abstract class DiscardingStep extends DatabaseStep {
+    private static final Duration STATUS_LIMIT = Duration.ofSeconds(10);
+
     @Option(names = "--dry-run", description = "Only show what the command would discard.")
     private boolean dryRun;
 
@@ -30,10 +33,7 @@ abstract class DiscardingStep extends DatabaseStep {
 
     @Override
     public Integer call() throws IOException, BadConfiguration, InterruptedException {
-        Optional<Losses> known =
-                mayDiscard()
-                        ? new LocalDaemon(daemon.socket()).status().map(Losses::new)
-                        : Optional.empty();
+        Optional<Losses> known = mayDiscard() ? status().map(Losses::new) : Optional.empty();
         if (known.isPresent()) {
             for (String loss : losses(known.get())) {
                 commandLine().getErr().format("warning: %s%n", Terminal.harmless(loss)).flush();
@@ -49,6 +49,18 @@ abstract class DiscardingStep extends DatabaseStep {
         return known.map(this::isConfirmed).orElse(true)
                 ? super.call()
                 : print(ControlAnswer.failed("canceled"));
+    }
+
+    /// Empty if no daemon answers. The command itself then reports that, or works without one.
+    private Optional<Status> status() throws BadConfiguration {
+        try {
+            ControlAnswer answer = daemon.ask(new ControlRequest.Status(), STATUS_LIMIT);
+            return answer.done() && answer.data().isJsonObject()
+                    ? Optional.of(Status.of(answer.data()))
+                    : Optional.empty();
+        } catch (IOException _) {
+            return Optional.empty();
+        }
     }
 
     /// Sends [Order.Kind#LIST_UNLOGGED]. A failure does not stop the command.
