@@ -63,7 +63,7 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         /// To every node: this primary is being restarted, so do not vote for its failover during the next seconds.
         EXPECT_RESTART(2),
         /// To any node: report maintenance mode. The reply is busy if the mode is on, and its bytes are the mode's generation.
-        MAINTENANCE_STATE(2),
+        MAINTENANCE_STATE(5),
         /// List the unlogged tables and sequences of this primary that have data, in the text of the reply. If an operator's order
         /// names no backend, it stands for the primary if that is on this host; otherwise the reply names no backend either.
         LIST_UNLOGGED(10);

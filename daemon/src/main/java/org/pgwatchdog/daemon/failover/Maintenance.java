@@ -29,6 +29,8 @@ public final class Maintenance {
     /// How often a node in the mode asks the others.
     private static final Duration COMPARISON = Duration.ofSeconds(1);
 
+    private static final Order STATE = Order.of(Order.Kind.MAINTENANCE_STATE, -1);
+
     private final MaintenanceMarker marker;
     private final Collection<LocalServer> servers;
     private final Nodes cluster;
@@ -94,7 +96,7 @@ public final class Maintenance {
     }
 
     private List<Reply> states() {
-        return cluster.askOthers(Order.of(Order.Kind.MAINTENANCE_STATE, -1));
+        return cluster.askOthers(STATE);
     }
 
     private int latestGeneration(List<Reply> states) {
@@ -204,7 +206,7 @@ public final class Maintenance {
         Set<NodeId> besidePrimary = cluster.besidePrimary();
         List<NodeId> nodes = new ArrayList<>(cluster.nodes());
         nodes.sort(Comparator.comparing(id -> besidePrimary.contains(id) == wanted));
-        List<NodeId> missing = nodes.stream().filter(id -> !cluster.isReachable(id)).toList();
+        List<NodeId> missing = nodes.stream().filter(id -> !answers(id)).toList();
         if (!missing.isEmpty() && !forced) {
             return Reply.failed(
                     -1,
@@ -214,7 +216,7 @@ public final class Maintenance {
                             + " PostgreSQL is stopped on its host and add --force");
         }
         nodes.removeAll(missing);
-        int latest = latestGeneration(states());
+        int latest = latestGeneration(nodes.stream().map(id -> send(id, STATE)).toList());
         Order order =
                 wanted
                         ? Order.of(Order.Kind.BEGIN_MAINTENANCE, -1, latest)
@@ -241,6 +243,15 @@ public final class Maintenance {
                         ? "\nrepeat this command when these nodes are back: "
                         : "\nthese nodes leave the mode when they are back: ";
         return Reply.done(-1, missing.isEmpty() ? result : result + later + missing);
+    }
+
+    /// A host that has just lost power still counts as reachable for some time.
+    private boolean answers(NodeId id) {
+        if (!cluster.isReachable(id)) {
+            return false;
+        }
+        Reply state = send(id, STATE);
+        return state.succeeded() || OrderJson.isNotUnderstood(state);
     }
 
     private Reply send(NodeId id, Order order) {

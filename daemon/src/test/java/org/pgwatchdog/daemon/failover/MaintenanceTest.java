@@ -49,6 +49,7 @@ class MaintenanceTest {
 
     @Test
     void aNodeThatMissedTheEndLeavesTheModeEvenAfterAllHostsHaveBooted() throws IOException {
+        running.put(0, _ -> Reply.failed(-1, "node 0 does not answer"));
         assertThat(survivor.setEverywhere(false, false).succeeded()).isFalse();
         assertThat(survivor.setEverywhere(false, true).succeeded()).isTrue();
         running.clear();
@@ -97,7 +98,12 @@ class MaintenanceTest {
     @Test
     void anInterruptedEndIsCompleted() throws IOException {
         Maintenance first = boot(0);
-        running.put(1, _ -> Reply.failed(-1, "node 1 does not answer"));
+        running.put(
+                1,
+                order ->
+                        order.kind().isOfMaintenance()
+                                ? Reply.failed(-1, "node 1 does not answer")
+                                : survivor.answer(order));
         assertThat(first.setEverywhere(false, false).succeeded()).isFalse();
 
         survivor.compareWithOthers();
