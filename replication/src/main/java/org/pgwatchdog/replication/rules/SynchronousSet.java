@@ -177,9 +177,18 @@ public final class SynchronousSet {
         if (record.primary() != backend || record.timeline() > timeline || !isRecordTrue(own)) {
             return store(Set.of(), 1);
         }
-        return senders.isAnyAheadOf(own)
+        return senders.isAnyAheadOf(own) || isBehindBound(own)
                 ? new Step.Store(record, record.forking(timeline))
                 : follow(now, own, wanted());
+    }
+
+    /// Whether this primary was set back. No standby can follow it, so it would otherwise begin to commit alone before
+    /// [Rollback#review] has seen it.
+    private boolean isBehindBound(Confirmations own) {
+        WalBound recorded = record.bound();
+        return recorded.systemId().equals(own.wal().systemId())
+                && timeline <= recorded.confirmed().timeline()
+                && !recorded.isReachedBy(own.wal().systemId(), own.lineage());
     }
 
     private boolean isRecordTrue(Confirmations own) {
