@@ -720,12 +720,16 @@ public final class Succession {
     /// Blocks the failover while a standby that may have been promoted does not respond and is still attached.
     ///
     /// For example, A is lost, B is told to promote, and B then stops responding. B may already be accepting writes, so
-    /// C is not promoted until the cluster has detached B.
+    /// C is not promoted until the cluster has detached B. A cluster record names each successor before its promotion.
     private Optional<String> silentSuccessor(ClusterView view, List<Report> unknown) {
         return unknown.stream()
                 .filter(one -> one.is(State.UNKNOWN) && view.isAttached(one.backend()))
                 .map(Report::backend)
                 .filter(id -> id == promoted || (mayHavePromoted && id != wish.lost()))
+                .filter(id ->
+                        !record.isInUse()
+                                || id == record.primary()
+                                || record.replaced().contains(id))
                 .findFirst()
                 .map(Succession::mayHaveBeenPromoted);
     }
