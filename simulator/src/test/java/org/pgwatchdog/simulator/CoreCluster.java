@@ -1,6 +1,7 @@
 package org.pgwatchdog.simulator;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,6 +15,7 @@ import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.MonotonicTime;
+import org.pgwatchdog.core.model.PoolConfig;
 import org.pgwatchdog.core.model.VoterMemory;
 import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.core.model.WatchdogConfig.Failover;
@@ -100,9 +102,17 @@ public final class CoreCluster {
                         false,
                         Failover.VOTE_LIFETIME_MIN,
                         promotesByRecord),
-                config.poolConfig(),
+                withBackendOnEachNode(config.poolConfig()),
                 config.escalationPatience(),
                 Optional.of(lease));
+    }
+
+    private static PoolConfig withBackendOnEachNode(PoolConfig pool) {
+        return new PoolConfig(
+                pool.settings(),
+                pool.healthChecks(),
+                Collections.nCopies(pool.nodes().size(), pool.backends().getFirst()),
+                pool.nodes());
     }
 
     private SimulatedCore<Event, Effect, ClusterSnapshot> core(

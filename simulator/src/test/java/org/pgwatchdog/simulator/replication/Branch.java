@@ -21,6 +21,12 @@ final class Branch {
     /// Up to here its commits were confirmed by synchronous standbys and acknowledged to a client.
     long acknowledged;
 
+    /// The acknowledged commits after `covered` and up to `waived` may be lost, because a server was restored before the WAL
+    /// bound had reached them. A later acknowledgement protects them again.
+    private long covered;
+
+    private long waived;
+
     /// Whether an operator began it by mistake, beside the cluster's primary.
     boolean stray;
 
@@ -35,6 +41,23 @@ final class Branch {
         this.fork = fork;
         ancestors.add(parent);
         ancestors.addAll(parent.ancestors);
+    }
+
+    /// The last commit that must not be lost; zero if there is none.
+    long promised() {
+        return acknowledged > waived ? acknowledged : covered;
+    }
+
+    /// Limits the promise for the commits so far to those that this bound covers.
+    void waiveBeyond(WalPosition bound) {
+        covered =
+                number > bound.timeline() ? 0 : Math.min(promised(), bound.offset() / RECORD_BYTES);
+        waived = acknowledged;
+    }
+
+    /// Whether a primary that was set back writes it under the number of its parent.
+    boolean isRewrite() {
+        return !ancestors.isEmpty() && ancestors.getFirst().number == number;
     }
 
     /// The branch on which this record was written.
@@ -52,7 +75,9 @@ final class Branch {
         List<WalPosition> ends = new ArrayList<>();
         Branch child = this;
         for (Branch parent : ancestors) {
-            ends.addFirst(new WalPosition(parent.number, child.fork * RECORD_BYTES));
+            if (!child.isRewrite()) {
+                ends.addFirst(new WalPosition(parent.number, child.fork * RECORD_BYTES));
+            }
             child = parent;
         }
         return ends;

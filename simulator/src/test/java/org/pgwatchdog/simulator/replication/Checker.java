@@ -68,6 +68,17 @@ final class Checker {
     /// The latest primary of the cluster.
     private Branch current;
 
+    /// The servers that were restored and have not caught up since. The record cannot be true for them.
+    private final List<SimPostgres> setBack = new ArrayList<>();
+
+    /// Whether a server has been restored, cloned or promoted by hand.
+    private boolean tampered;
+
+    private boolean promotedByHand;
+
+    /// Until then the record may be untrue.
+    private long recordExcusedUntil;
+
     private long acknowledgedAt;
     private ClusterRecord lastRecord = ClusterRecord.NONE;
 
@@ -114,7 +125,7 @@ final class Checker {
         long loss =
                 (primary.position().offset() - successor.position().offset()) / Branch.RECORD_BYTES;
         Plan plan = world.plan;
-        if (plan.confirmations() == 0
+        if ((plan.confirmations() == 0 || world.commitsLocally)
                 && plan.maxLoss() >= 0
                 && loss > plan.maxLoss()
                 && successor.timeline() <= primary.timeline()) {
@@ -173,15 +184,26 @@ final class Checker {
         }
     }
 
+    private static boolean lacks(SimPostgres database, Branch branch) {
+        return branch.promised() > 0 && !database.has(branch, branch.promised());
+    }
+
+    private boolean hasAllCommits(SimPostgres database) {
+        return branches.stream().noneMatch(branch -> lacks(database, branch));
+    }
+
     private void requireAllCommits(SimPostgres database, String promise) {
+        if (promotedByHand && promise.equals(LOST_COMMIT)) {
+            return;
+        }
         for (Branch branch : branches) {
-            if (branch.acknowledged > 0 && !database.has(branch, branch.acknowledged)) {
+            if (lacks(database, branch)) {
                 throw new Complaint(
                         promise,
                         "backend "
                                 + database.id
                                 + " lacks commit "
-                                + branch.acknowledged
+                                + branch.promised()
                                 + " of timeline "
                                 + branch.number);
             }
@@ -232,6 +254,36 @@ final class Checker {
             throw new Complaint(OVERWRITTEN, "backend " + primary.id + " does not answer as one");
         }
         requireAllCommits(primary, OVERWRITTEN);
+    }
+
+    void restored(SimPostgres database) {
+        tampered = true;
+        setBack.add(database);
+    }
+
+    /// A restore can go unnoticed if it removes only commits that the stored bound does not cover yet.
+    void waiveCommitsBeyondTheBound() {
+        branches.forEach(branch -> branch.waiveBeyond(lastRecord.bound().confirmed()));
+    }
+
+    /// Whether a restored server may have had the only copy of a commit among the hosts that have power.
+    boolean mustWaitAfterRestore() {
+        return setBack.stream()
+                .anyMatch(one ->
+                        (one.id == lastRecord.primary() && lastRecord.standbys().isEmpty())
+                                || world.hosts.stream().anyMatch(host -> !host.powered));
+    }
+
+    /// A copy of a standby begins to confirm commits. The record must be true again after that many milliseconds.
+    void cloned(long millis) {
+        tampered = true;
+        recordExcusedUntil = world.now() + millis;
+    }
+
+    /// An operator promotes a standby that lacks acknowledged commits. They must survive on the servers that have them.
+    void promotedByHand() {
+        tampered = true;
+        promotedByHand = true;
     }
 
     void copyFailed(int backend) {
@@ -286,11 +338,16 @@ final class Checker {
 
     void tick() {
         long now = world.now();
+        setBack.removeIf(one ->
+                one.branch.equals(current)
+                        && hasAllCommits(one)
+                        && (one.isPrimary() || one.streamsFrom(world.cluster.primary())));
         storedRecord()
                 .ifPresent(record -> {
                     requireTrue(record);
                     requireSuccessor(record);
-                    if (expectsNoAlarm() && !record.forked().isEmpty()) {
+                    if (!record.forked().isEmpty()
+                            && world.databases.stream().noneMatch(one -> one.branch.isRewrite())) {
                         throw new Complaint(FALSE_ALARM, record.toString());
                     }
                     recordedAt.keySet().retainAll(record.detached());
@@ -324,7 +381,7 @@ final class Checker {
 
     /// Whether the rules for restored and cloned servers must have no effect.
     boolean expectsNoAlarm() {
-        return world.plan.isManaged() && world.mutant == Mutant.NONE;
+        return world.plan.isManaged() && world.mutant == Mutant.NONE && !tampered;
     }
 
     /// The WAL bound must not change the course of a failover.
@@ -364,6 +421,11 @@ final class Checker {
                 .findFirst();
     }
 
+    /// The latest version that has taken effect.
+    ClusterRecord lastRecord() {
+        return lastRecord;
+    }
+
     /// Each version that takes effect must have been derived from the one before.
     private void requireSuccessor(ClusterRecord record) {
         if (!record.equals(lastRecord) && record.version() <= lastRecord.version()) {
@@ -373,20 +435,19 @@ final class Checker {
     }
 
     private void requireTrue(ClusterRecord record) {
+        if (promotedByHand || !setBack.isEmpty() || world.now() < recordExcusedUntil) {
+            return;
+        }
         for (Branch branch : branches) {
-            Predicate<Integer> has = id -> world.databases.get(id).has(branch, branch.acknowledged);
-            if (branch.acknowledged > 0
+            Predicate<Integer> has = id -> !lacks(world.databases.get(id), branch);
+            if (branch.promised() > 0
                     && (!has.test(record.primary())
                             || (!record.standbys().isEmpty()
                                     && record.standbys().stream().filter(has).count()
                                             < record.confirmations()))) {
                 throw new Complaint(
                         UNTRUE_RECORD,
-                        record
-                                + ", commit "
-                                + branch.acknowledged
-                                + " of timeline "
-                                + branch.number);
+                        record + ", commit " + branch.promised() + " of timeline " + branch.number);
             }
         }
     }
@@ -417,7 +478,7 @@ final class Checker {
         int primary = world.cluster.primary();
         if (primary < 0 || !world.databases.get(primary).isPrimary()) {
             String reason = world.cluster.leader().orElseThrow().leader.vacancy;
-            if (reason.contains("have diverged") && haveDiverged()) {
+            if ((reason.contains("have diverged") && haveDiverged()) || mustWaitAfterRestore()) {
                 return;
             }
             if (reason.isEmpty()
@@ -493,6 +554,7 @@ final class Checker {
             case SECOND_PRIMARY, AHEAD_OF_PRIMARY ->
                     diverged
                             && (isTwin(database) || database.branch.number > primary.branch.number);
+            case HAS_LOST_COMMITS -> diverged && !hasAllCommits(primary);
             case NOT_STREAMING -> diverged && isTwin(database);
             default -> false;
         };

@@ -9,10 +9,10 @@ final class Faults {
     /// No fault lasts more milliseconds.
     static final int LONGEST = 60_000;
 
-    private static final List<Kind> KINDS = List.copyOf(EnumSet.range(Kind.CRASH, Kind.BLACKOUT));
+    private static final List<Kind> KINDS = List.copyOf(EnumSet.range(Kind.CRASH, Kind.RESTORE));
 
-    /// Without the cluster record, a blackout can need an operator.
-    private static final List<Kind> KINDS_WITHOUT_RECORD = KINDS.subList(0, KINDS.size() - 1);
+    /// Without the cluster record, a blackout can need an operator, and a restore goes unnoticed.
+    private static final List<Kind> KINDS_WITHOUT_RECORD = KINDS.subList(0, KINDS.size() - 2);
 
     /// The faults of the joint simulation. Those that occur twice are twice as likely.
     private static final List<Kind> JOINT =
@@ -33,7 +33,8 @@ final class Faults {
                     Kind.SLOW_LINK,
                     Kind.FALSE_ALARM,
                     Kind.NEW_LEADER,
-                    Kind.OPERATOR_DETACHES);
+                    Kind.OPERATOR_DETACHES,
+                    Kind.RESTORE);
 
     private static final List<Kind> ABRUPT =
             List.of(
@@ -47,6 +48,7 @@ final class Faults {
     private final World world;
     private boolean active;
     private boolean strayed;
+    private boolean restored;
     private long endsAt;
 
     /// For each host, how often it has lost power. Only the latest failure decides when it is back.
@@ -76,6 +78,8 @@ final class Faults {
         WAL_DISK_HANGS,
         /// All hosts lose power, and the cluster forgets which backend was the primary.
         BLACKOUT,
+        /// A data directory is copied, and is later replaced with that copy while its host is off.
+        RESTORE,
         /// Nothing passes between two hosts, or between a host and the witness store.
         SEPARATION
     }
@@ -177,6 +181,7 @@ final class Faults {
                         .forEach(one -> losePower(one, world.chance.between(300, length)));
                 world.cluster.forgetPrimary();
             }
+            case RESTORE -> restoreLater(database, length);
             case CUT -> host.cutUntil = until;
             case ISOLATION -> host.isolatedUntil = until;
             case SEPARATION -> separate(host, until);
@@ -224,6 +229,25 @@ final class Faults {
         world.log("host " + host.id + " is separated from host " + other.id);
         host.separatedUntil[other.id] = until;
         other.separatedUntil[host.id] = until;
+    }
+
+    /// Only once, because two restores can remove all copies of a commit.
+    private void restoreLater(SimPostgres database, int age) {
+        if (restored || !database.answers()) {
+            return;
+        }
+        restored = true;
+        SimPostgres.Backup backup = database.backUp();
+        world.after(
+                age,
+                () -> {
+                    if (active) {
+                        strike(Kind.POWER_LOSS, database.id);
+                        database.restore(backup);
+                        database.holdBack();
+                        world.checker.waiveCommitsBeyondTheBound();
+                    }
+                });
     }
 
     private void stopByOperator(SimPostgres database) {

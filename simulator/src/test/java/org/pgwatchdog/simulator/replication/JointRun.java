@@ -23,14 +23,18 @@ final class JointRun {
     private static final long STEP = 1000;
 
     final World world;
-    private final JointWatchdogs cluster;
+    final JointWatchdogs cluster;
 
     /// Whether the other hosts had to recover without one that stayed off.
     boolean recoveredWithoutOne;
 
     /// Even seeds have three hosts, and odd seeds have two hosts and a witness store.
     JointRun(long seed, Mutant mutant) {
-        this.world = World.joint(seed, mutant);
+        this(World.joint(seed, mutant));
+    }
+
+    JointRun(World world) {
+        this.world = world;
         this.cluster = (JointWatchdogs) world.cluster;
     }
 
@@ -86,8 +90,10 @@ final class JointRun {
     }
 
     /// Whether the host that is off is ahead according to the witness store, or may have the only readable copy of a commit.
+    /// After a restore, the cluster may also have to wait for an operator.
     private boolean mustWait() {
-        return cluster.cores.witness().ahead().filter(node -> isOff(node.value())).isPresent()
+        return world.checker.mustWaitAfterRestore()
+                || cluster.cores.witness().ahead().filter(node -> isOff(node.value())).isPresent()
                 || world.checker
                         .storedRecord()
                         .filter(record -> isOff(record.primary()))

@@ -5,10 +5,12 @@ import java.util.stream.LongStream;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Confirmations;
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Report.Receiver;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.rules.WalBound;
 
 /// A rule that is taken out: it gets doctored reports, or its step is skipped. Each names the promise that breaks then.
 enum Mutant {
@@ -32,12 +34,21 @@ enum Mutant {
     COMMITS_ALONE_WITHOUT_THE_RECORD(Checker.UNTRUE_RECORD),
     ADDS_A_STANDBY_WITHOUT_THE_RECORD(Checker.UNTRUE_RECORD),
     RECORDS_A_STANDBY_BEFORE_IT_HAS_CAUGHT_UP(Checker.UNTRUE_RECORD),
-    DOES_NOT_WAIT_FOR_THE_WAL_SENDERS(Checker.UNTRUE_RECORD),
     DOES_NOT_WAIT_FOR_THE_CHECKPOINTER(Checker.UNTRUE_RECORD),
     WRITES_THE_RECORD_WITHOUT_COMPARISON(Checker.LOST_CHANGE),
     LOSES_THE_RECORD_IN_A_POWER_FAILURE(Checker.LOST_CHANGE),
     ACTS_BEFORE_A_MAJORITY_HAS_STORED_THE_RECORD(Checker.UNTRUE_RECORD),
-    RESUMES_A_PRIMARY_WITHOUT_THE_RECORD(Checker.LOST_COMMIT);
+    RESUMES_A_PRIMARY_WITHOUT_THE_RECORD(Checker.LOST_COMMIT),
+    DOES_NOT_WAIT_FOR_THE_WAL_SENDERS(Checker.UNTRUE_RECORD),
+    FAILS_OVER_WITHOUT_THE_BOUND(Checker.LOST_COMMIT),
+    COUNTS_A_RESTORED_STANDBY(Checker.LOST_COMMIT),
+    TAKES_THE_BOUND_FROM_THE_PRIMARYS_HOST(Checker.LOST_COMMIT),
+    STARTS_A_PRIMARY_WITHOUT_COMPARISON(Checker.LOST_COMMIT),
+    OVERLOOKS_A_FORK(Checker.LOST_COMMIT),
+    TRUSTS_THE_NAME_OF_A_WAL_SENDER(Checker.UNTRUE_RECORD),
+    REWINDS_WITHOUT_THE_BOUND(Checker.OVERWRITTEN),
+    OVERLOOKS_LOCAL_COMMITS(Checker.EXCESSIVE_LOSS),
+    LOWERS_THE_COUNT_IN_THE_SETTING_FIRST(Checker.UNTRUE_RECORD);
 
     /// How the checker's complaint begins.
     final String complaint;
@@ -57,13 +68,29 @@ enum Mutant {
             case RANKS_BY_TIMELINE_NUMBER ->
                     containingAllEarlierTimelines(report).with(Trouble.NONE);
             case PROMOTES_DESPITE_A_KNOWN_PROBLEM -> report.with(Trouble.NONE);
+            case OVERLOOKS_LOCAL_COMMITS -> without(report, Details.Flag.COMMITS_LOCALLY);
             default -> report;
         };
     }
 
     /// The record that `Succession` is told.
-    ClusterRecord forLeader(ClusterRecord record) {
-        return this == IGNORES_THE_RECORD ? ClusterRecord.NONE : record;
+    ClusterRecord forLeader(ClusterRecord record, List<SimHost> hosts) {
+        WalBound bound = record.bound();
+        WalBound told =
+                switch (this) {
+                    case FAILS_OVER_WITHOUT_THE_BOUND -> WalBound.NONE;
+                    case COUNTS_A_RESTORED_STANDBY ->
+                            new WalBound(bound.systemId(), bound.confirmed(), 0);
+                    case TAKES_THE_BOUND_FROM_THE_PRIMARYS_HOST ->
+                            record.isInUse()
+                                    ? hosts.get(record.primary())
+                                            .daemon
+                                            .map(daemon -> daemon.recordAtStart.bound())
+                                            .orElse(bound)
+                                    : bound;
+                    default -> bound;
+                };
+        return this == IGNORES_THE_RECORD ? ClusterRecord.NONE : record.with(told, record.forked());
     }
 
     /// Whether it needs a cluster with `replication_synchronous`.
@@ -103,6 +130,29 @@ enum Mutant {
         return this == TAKES_A_SHUTDOWN_FOR_A_CRASH && report.is(State.STOPPED)
                 ? report.with(State.CRASHED_STANDBY)
                 : report;
+    }
+
+    /// The record with which a keeper compares the servers.
+    ClusterRecord forKeeper(ClusterRecord record) {
+        return overlooksForks() || this == REWINDS_WITHOUT_THE_BOUND
+                ? record.with(WalBound.NONE, record.forked())
+                : record;
+    }
+
+    /// Whether a running primary is never compared with the bound.
+    boolean overlooksForks() {
+        return this == STARTS_A_PRIMARY_WITHOUT_COMPARISON || this == OVERLOOKS_A_FORK;
+    }
+
+    private static Report without(Report report, Details.Flag flag) {
+        Details details = report.details();
+        return report.with(
+                new Details(
+                        details.history(),
+                        details.upstream(),
+                        details.flags().stream().filter(one -> one != flag).toList(),
+                        details.settings(),
+                        details.warnings()));
     }
 
     private static Report containingAllEarlierTimelines(Report report) {

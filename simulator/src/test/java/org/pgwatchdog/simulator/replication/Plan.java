@@ -78,7 +78,7 @@ record Plan(
         Plan other = drawManaged(chance);
         return new Plan(
                 size,
-                size > 4 ? 2 : 1,
+                1,
                 true,
                 IntStream.range(0, size).boxed().toList(),
                 true,
@@ -86,6 +86,21 @@ record Plan(
                 other.archive,
                 other.maxLoss,
                 other.synchronous,
+                true);
+    }
+
+    /// The cluster of a scripted joint run, with the number of confirming standbys that `setup` chooses.
+    static Plan scripted(int size) {
+        return new Plan(
+                size,
+                size > 4 ? 2 : 1,
+                true,
+                IntStream.range(0, size).boxed().toList(),
+                true,
+                true,
+                false,
+                3,
+                SynchronousMode.ON,
                 true);
     }
 

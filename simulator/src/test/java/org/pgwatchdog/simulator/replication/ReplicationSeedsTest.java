@@ -45,10 +45,9 @@ final class ReplicationSeedsTest {
     @ParameterizedTest
     @MethodSource("mutants")
     void isCaught(Mutant mutant) {
-        // Only one seed in 400 reveals this mutant, so its search begins at a known one.
-        long first = mutant == Mutant.DOES_NOT_WAIT_FOR_THE_WAL_SENDERS ? 745 : 0;
+
         boolean caught =
-                LongStream.range(first, first + MUTANT_SEEDS_MAX)
+                LongStream.range(0, MUTANT_SEEDS_MAX)
                         .map(seed -> mutant.needsRecord() ? -1 - seed : seed)
                         .mapToObj(seed -> new World(seed, mutant).run().orElse(""))
                         .anyMatch(complaint -> complaint.startsWith(mutant.complaint));

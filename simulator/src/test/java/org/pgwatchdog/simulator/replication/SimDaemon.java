@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.pgwatchdog.replication.Order;
+import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Report.Receiver;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -16,6 +17,10 @@ final class SimDaemon {
     final Optional<SimKeeper> keeper;
     final SimLeader leader;
     final SimRecord record;
+
+    /// The record that it has found in its file at its start.
+    final ClusterRecord recordAtStart;
+
     private final World world;
 
     Report lastPrimary = Report.of(-1, State.UNKNOWN);
@@ -41,6 +46,7 @@ final class SimDaemon {
     SimDaemon(World world, SimHost host) {
         this.world = world;
         this.host = host;
+        this.recordAtStart = host.copy.record();
         this.keeper =
                 host.id < world.plan.size()
                         ? Optional.of(new SimKeeper(world, this))

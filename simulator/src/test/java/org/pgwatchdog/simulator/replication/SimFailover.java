@@ -65,7 +65,7 @@ final class SimFailover {
 
     private void recordIs(ClusterRecord current) {
         record = current;
-        succession.recordIs(world.mutant.forLeader(current));
+        succession.recordIs(world.mutant.forLeader(current, world.hosts));
         unbounded.recordIs(current.with(WalBound.NONE, Set.of()));
     }
 

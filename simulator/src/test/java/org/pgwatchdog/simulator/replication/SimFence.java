@@ -1,5 +1,7 @@
 package org.pgwatchdog.simulator.replication;
 
+import org.pgwatchdog.database.WalPosition;
+
 /// The part of `primary_fencing` that outlives a daemon: the permit file, the server list, the guard process, and the script
 /// that runs before PostgreSQL starts. Times are milliseconds.
 final class SimFence {
@@ -90,9 +92,26 @@ final class SimFence {
         if (database.phase != SimPostgres.Phase.CRASHED || world.chance.below(4) == 0) {
             return;
         }
-        if (last == Last.PRIMARY || last == Last.FORMER) {
+        start();
+    }
+
+    /// Starts PostgreSQL after `primary-fence.sh` has chosen its role.
+    void start() {
+        boolean permitted = last == Last.PRIMARY && isValid();
+        if (permitted && isSetBack()) {
+            database.synchronous.configure("pgwatchdog_none");
+            database.holdBack();
+        } else if (!permitted && (last == Last.PRIMARY || last == Last.FORMER)) {
             database.holdBack();
         }
-        database.start(last != Last.UNLISTED);
+        database.start(last == Last.REPLACED);
+    }
+
+    private boolean isSetBack() {
+        WalPosition bound = database.host.copy.record().bound().confirmed();
+        return !database.standby
+                && database.branch.number <= bound.timeline()
+                && database.end * Branch.RECORD_BYTES < bound.offset()
+                && world.mutant != Mutant.STARTS_A_PRIMARY_WITHOUT_COMPARISON;
     }
 }

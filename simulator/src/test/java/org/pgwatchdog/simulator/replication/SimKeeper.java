@@ -83,8 +83,11 @@ final class SimKeeper {
             upkeep.ordered(time(), Upkeep.Order.FOLLOW);
         }
         ClusterRecord earlier = daemon.host.copy.record();
-        upkeep.compareWith(earlier);
-        reviewPrimary(earlier, examined, () -> inspectPrimary(view, own, examined));
+        upkeep.compareWith(world.mutant.forKeeper(earlier));
+        reviewPrimary(
+                world.mutant.forKeeper(earlier),
+                examined,
+                () -> inspectPrimary(view, own, examined));
     }
 
     private void reviewPrimary(ClusterRecord earlier, Report own, Runnable then) {
@@ -282,7 +285,8 @@ final class SimKeeper {
                                     read.isUnknown() ? daemon.host.copy.record() : read;
                             Trouble loss =
                                     primary.is(State.PRIMARY)
-                                            ? Rollback.ofStandby(record, own, primary)
+                                            ? Rollback.ofStandby(
+                                                    world.mutant.forKeeper(record), own, primary)
                                             : FAILED;
                             if (loss.isNone()) {
                                 change.run();

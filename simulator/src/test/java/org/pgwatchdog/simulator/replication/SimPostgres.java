@@ -95,6 +95,15 @@ final class SimPostgres {
     /// How often its WAL receiver has tried to connect. The number identifies the current connection.
     int connections;
 
+    /// Until then its WAL receiver stays connected, but receives nothing.
+    long receivesFrom;
+
+    /// Until then its WAL receiver does not try to connect.
+    long connectsFrom;
+
+    /// Whether it has not been started since a restore.
+    private boolean restored;
+
     private boolean wroteItsWal;
     private boolean usesSlot;
     private boolean streaming;
@@ -107,7 +116,7 @@ final class SimPostgres {
     private boolean knowsItsEnd = true;
 
     private long answersFrom;
-    private long connectsFrom;
+
     private long promotedAt = Long.MAX_VALUE;
 
     enum Phase {
@@ -116,6 +125,20 @@ final class SimPostgres {
         CRASHED,
         REPAIRING
     }
+
+    /// A copy of the data directory.
+    record Backup(
+            Branch branch,
+            long end,
+            long checkpoint,
+            long oldest,
+            int newestKnown,
+            boolean standby,
+            boolean isolated,
+            int source,
+            boolean usesSlot,
+            Map<Integer, Long> slots,
+            String synchronousNames) {}
 
     SimPostgres(World world, SimHost host, Branch branch) {
         this.world = world;
@@ -212,6 +235,7 @@ final class SimPostgres {
             world.checker.acknowledged(this, confirmed[confirmed.length - plan.confirmations()]);
         }
         if (plan.confirmations() == 0
+                || world.commitsLocally
                 || end < Math.max(branch.fork, branch.acknowledged) + CLIENTS) {
             end += world.chance.below(3);
             replayed = end;
@@ -238,13 +262,20 @@ final class SimPostgres {
         if (connects) {
             newestKnown = Math.max(newestKnown, from.branch.number);
         }
+        // Streaming begins at the start of a WAL segment, so a standby that is ahead can connect.
+        boolean ahead =
+                from.branch.isRewrite() && from.branch.number == branch.number && end > from.end;
         streaming =
                 connects
-                        && from.has(branch, end)
+                        && (ahead || from.has(branch, end))
+                        && from.synchronous.cloned != id
                         && end >= from.oldest
                         && (!usesSlot || from.slots.containsKey(id));
         if (!streaming) {
             connectsFrom = world.now() + 5000;
+            return;
+        }
+        if (ahead || world.now() < receivesFrom) {
             return;
         }
         end = Math.min(from.end, end + world.chance.below(host.isSlow() ? 2 : 10));
@@ -385,6 +416,10 @@ final class SimPostgres {
             if (!diskFull && !isMisconfigured() && !(withArchive && refusesArchivedTimeline())) {
                 awaitsRestart = false;
                 starts++;
+                if (restored && !standby) {
+                    branch = new Branch(branch.number, branch, end);
+                }
+                restored = false;
                 synchronous.restart();
                 phase = Phase.RUNNING;
                 replayed = standby ? Math.max(checkpoint, end - 100) : end;
@@ -443,6 +478,45 @@ final class SimPostgres {
         receiveFrom(primary.id, true);
     }
 
+    Backup backUp() {
+        return new Backup(
+                branch,
+                end,
+                checkpoint,
+                oldest,
+                newestKnown,
+                standby,
+                isolated,
+                source,
+                usesSlot,
+                Map.copyOf(slots),
+                synchronous.running);
+    }
+
+    /// Replaces the data directory of a server that is not running.
+    void restore(Backup backup) {
+        world.log("FAULT backend " + id + " is set back from record " + end + " to " + backup.end);
+        branch = backup.branch;
+        end = backup.end;
+        checkpoint = backup.checkpoint;
+        replayed = checkpoint;
+        oldest = backup.oldest;
+        newestKnown = backup.newestKnown;
+        standby = backup.standby;
+        isolated = backup.isolated;
+        wroteItsWal = isolated;
+        source = backup.source;
+        usesSlot = backup.usesSlot;
+        slots.clear();
+        slots.putAll(backup.slots);
+        synchronous.configure(backup.synchronousNames);
+        heldBack = false;
+        damaged = false;
+        overflowed = false;
+        restored = true;
+        world.checker.restored(this);
+    }
+
     WalHistory history() {
         return new WalHistory(branch.ends(), oldest * RECORD_BYTES);
     }
@@ -491,6 +565,7 @@ final class SimPostgres {
         flags.put(Flag.WRITING_WAL, !standby && world.now() < stalledUntil);
         flags.put(Flag.CHECKPOINT_DUE, !standby && checkpointDue);
         flags.put(Flag.CHECKPOINTER_BUSY, standby && synchronous.isCheckpointerBusy());
+        flags.put(Flag.COMMITS_LOCALLY, world.commitsLocally);
         flags.values().removeIf(set -> !set);
         return new Details(
                         branch.ends(),

@@ -2,8 +2,9 @@ package org.pgwatchdog.simulator.replication;
 
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.List;
+import java.util.stream.Stream;
 import org.pgwatchdog.replication.rules.Confirmations;
+import org.pgwatchdog.replication.rules.Confirmations.Sender;
 import org.pgwatchdog.replication.rules.SynchronousStandbys;
 
 /// A model of `synchronous_standby_names` on one server, while pgwatchdog changes it. After a reload, the sessions, each WAL
@@ -15,6 +16,15 @@ final class SimSynchronousCommit {
 
     /// The value that sessions show.
     String running;
+
+    /// The standby whose name and replication slot a copy of it has taken; negative if none. The copy never lags.
+    int cloned = -1;
+
+    /// The standby whose WAL sender processes no reload; negative if none.
+    int blockedSender = -1;
+
+    /// The highest position that has been confirmed since the start. `SyncRepWaitForLSN` lets no commit up to it wait.
+    private long released;
 
     private String inFile;
     private boolean commitsWait;
@@ -59,6 +69,7 @@ final class SimSynchronousCommit {
     /// A start reads the file.
     void restart() {
         show(inFile);
+        released = 0;
         checkpointerReloadsAt = 0;
         Arrays.fill(senderReloadsAt, 0);
         takeUp();
@@ -71,7 +82,8 @@ final class SimSynchronousCommit {
             boolean connected = world.databases.size() > id && isConnected(world.databases.get(id));
             // A new WAL sender starts with the current value.
             if (senderReloadsAt[id] != Long.MAX_VALUE
-                    && (world.now() >= senderReloadsAt[id] || !connected)) {
+                    && ((world.now() >= senderReloadsAt[id] && id != blockedSender)
+                            || !connected)) {
                 senderReloadsAt[id] = Long.MAX_VALUE;
                 confirms[id] = SynchronousStandbys.of(running).includes(Plan.nameOf(id));
             }
@@ -85,19 +97,32 @@ final class SimSynchronousCommit {
     /// The last record whose commit is acknowledged now.
     long acknowledged() {
         takeUp();
-        return !commitsWait
-                ? database.end
-                : standbys().stream()
-                        .filter(one -> confirms[one.id])
-                        .map(one -> one.end)
+        long confirmed =
+                senders()
+                        .filter(Sender::confirms)
+                        .map(Sender::flushed)
                         .sorted(Comparator.reverseOrder())
                         .skip(count - 1)
                         .findFirst()
                         .orElse(0L);
+        released = Math.max(released, confirmed / Branch.RECORD_BYTES);
+        return commitsWait ? Math.min(released, database.end) : database.end;
     }
 
-    private List<SimPostgres> standbys() {
-        return world.databases.stream().filter(this::isConnected).toList();
+    private Stream<Sender> senders() {
+        return world.databases.stream()
+                .filter(one -> one.id == cloned || isConnected(one))
+                .map(one -> sender(one.id, one.id == cloned ? database : one));
+    }
+
+    private Sender sender(int name, SimPostgres wal) {
+        return new Sender(
+                name,
+                true,
+                confirms[name],
+                wal.end * Branch.RECORD_BYTES,
+                wal.replayed * Branch.RECORD_BYTES,
+                wal.id + " port " + wal.connections);
     }
 
     private boolean isConnected(SimPostgres standby) {
@@ -111,16 +136,7 @@ final class SimSynchronousCommit {
                 database.end * Branch.RECORD_BYTES,
                 running,
                 isCheckpointerBusy(),
-                standbys().stream()
-                        .map(one ->
-                                new Confirmations.Sender(
-                                        one.id,
-                                        true,
-                                        confirms[one.id],
-                                        one.end * Branch.RECORD_BYTES,
-                                        one.replayed * Branch.RECORD_BYTES,
-                                        one.id + " port " + one.connections))
-                        .toList(),
+                senders().toList(),
                 new Confirmations.Wal(
                         SimPostgres.SYSTEM_ID,
                         database.branch.ends(),

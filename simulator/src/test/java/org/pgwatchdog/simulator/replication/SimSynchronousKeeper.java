@@ -91,8 +91,10 @@ final class SimSynchronousKeeper {
         Step step = current.next(now, view, own);
         SenderCheck senders = current.senders();
         world.checker.reported(database.id, senders.warning());
-        senders.reportsToRequest()
-                .forEach(id -> daemon.look(id, report -> senders.answered(id, report)));
+        if (world.mutant != Mutant.TRUSTS_THE_NAME_OF_A_WAL_SENDER) {
+            senders.reportsToRequest()
+                    .forEach(id -> daemon.look(id, report -> senders.answered(id, report)));
+        }
         take(current, step);
     }
 
@@ -158,10 +160,16 @@ final class SimSynchronousKeeper {
                 });
     }
 
-    /// These mutants change the setting without the record.
+    /// These mutants continue without storing the record.
     private boolean isSkipped(ClusterRecord expected, ClusterRecord next) {
+        if (!next.forked().equals(expected.forked())) {
+            return world.mutant.overlooksForks();
+        }
         if (expected.standbys().isEmpty()) {
             return false;
+        }
+        if (world.mutant == Mutant.LOWERS_THE_COUNT_IN_THE_SETTING_FIRST) {
+            return next.confirmations() < expected.confirmations();
         }
         return next.standbys().isEmpty()
                 ? world.mutant == Mutant.COMMITS_ALONE_WITHOUT_THE_RECORD

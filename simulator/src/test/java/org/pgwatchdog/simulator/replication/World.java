@@ -40,6 +40,10 @@ final class World {
     final List<String> story = new ArrayList<>();
 
     final VirtualScheduler timeline = new VirtualScheduler();
+
+    /// Whether some sessions have `synchronous_commit = local`. Only `replication_max_loss` protects their commits.
+    boolean commitsLocally;
+
     private final long[] servedAt;
     private String lastLine = "";
 
@@ -53,7 +57,7 @@ final class World {
         return new World(seed, mutant, chance -> Plan.drawJoint(chance, seed % 2 == 0 ? 3 : 2));
     }
 
-    private World(long seed, Mutant mutant, Function<Prng, Plan> plans) {
+    World(long seed, Mutant mutant, Function<Prng, Plan> plans) {
         this.chance = new Prng(seed);
         this.plan = plans.apply(chance);
         this.mutant = mutant;
