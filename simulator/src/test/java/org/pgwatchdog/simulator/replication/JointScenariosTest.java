@@ -180,6 +180,43 @@ final class JointScenariosTest {
     }
 
     @Test
+    void thePrimaryDoesNotOverwriteADetachmentInTheRecord() {
+        reveals(
+                Mutant.WRITES_THE_RECORD_WITHOUT_COMPARISON,
+                () -> {
+                    WalBound before = record().bound();
+                    await(() -> !record().bound().equals(before));
+                    world.cluster.detach(c.id);
+                    run.pass(5000);
+                    assertThat(record().detached()).containsExactly(c.id);
+                });
+    }
+
+    @Test
+    void commitsWaitUntilAMajorityHasStoredThatTheyNeedNot() {
+        reveals(
+                Mutant.ACTS_BEFORE_A_MAJORITY_HAS_STORED_THE_RECORD,
+                () -> {
+                    b.host.losesProposalsUntil = world.now() + 20_000;
+                    c.host.losesProposalsUntil = b.host.losesProposalsUntil;
+                    stall(20_000, b, c);
+                    run.pass(20_000);
+                });
+    }
+
+    @Test
+    void aLostStandbyStaysInTheRecordWhileTheOtherOneLags() {
+        reveals(
+                Mutant.RECORDS_A_STANDBY_BEFORE_IT_HAS_CAUGHT_UP,
+                () -> {
+                    stall(20_000, b);
+                    await(() -> a.branch.acknowledged > b.end);
+                    world.faults.powerOff(c);
+                    run.pass(20_000);
+                });
+    }
+
+    @Test
     void theCountIsLoweredInTheRecordFirst() {
         reveals(
                 Mutant.LOWERS_THE_COUNT_IN_THE_SETTING_FIRST,
@@ -203,26 +240,30 @@ final class JointScenariosTest {
         assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
     }
 
-    /// The node of A has missed the failover, and is elected while the successor still has its permit.
+    /// The node of the primary has never led and has missed the failover. It is elected while the successor has its permit.
     @Test
     void aNewLeaderDoesNotPermitItsReplacedPrimary() {
         Runnable scenario =
                 () -> {
-                    if (leader().equals(a.host)) {
-                        world.cluster.loseLeader();
-                        run.pass(10_000);
-                    }
-                    SimHost old = leader();
-                    world.cluster.detach(old.equals(b.host) ? c.id : b.id);
+                    assertThat(leader()).isEqualTo(a.host);
+                    world.cluster.detach(a.id);
+                    run.pass(FAILOVER);
+                    SimHost stale = world.hosts.get(world.cluster.primary());
+                    SimHost voter = stale.equals(b.host) ? c.host : b.host;
+                    // The node that has run longer wins the election.
+                    voter.killDaemon();
+                    voter.startDaemon();
                     run.pass(5000);
-                    old.separatedUntil[a.id] = world.now() + FAILOVER;
-                    a.host.separatedUntil[old.id] = world.now() + FAILOVER;
-                    await(() -> world.cluster.primary() == old.id);
+                    world.cluster.detach(voter.id);
+                    run.pass(5000);
+                    stale.separatedUntil[a.id] = world.now() + FAILOVER;
+                    a.host.separatedUntil[stale.id] = world.now() + FAILOVER;
+                    await(() -> world.cluster.primary() == a.id);
                     run.pass(2000);
-                    old.killDaemon();
+                    a.host.killDaemon();
                     run.pass(5000);
-                    assertThat(leader().id).as("the new leader").isEqualTo(a.id);
-                    old.startDaemon();
+                    assertThat(leader()).isEqualTo(stale);
+                    a.host.startDaemon();
                 };
         assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
     }

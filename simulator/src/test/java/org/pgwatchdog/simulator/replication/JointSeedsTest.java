@@ -40,13 +40,10 @@ final class JointSeedsTest {
     /// The search begins at a seed that is known to reveal the mutant, and continues if the simulation has changed.
     @ParameterizedTest
     @CsvSource({
-        "ACTS_BEFORE_A_MAJORITY_HAS_STORED_THE_RECORD, 15",
-        "WRITES_THE_RECORD_WITHOUT_COMPARISON, 4",
-        "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 0",
+        "LOSES_THE_RECORD_IN_A_POWER_FAILURE, 2",
         "COMMITS_ALONE_WITHOUT_THE_RECORD, 1",
-        "ADDS_A_STANDBY_WITHOUT_THE_RECORD, 0",
-        "RECORDS_A_STANDBY_BEFORE_IT_HAS_CAUGHT_UP, 5",
-        "DOES_NOT_WAIT_FOR_THE_CHECKPOINTER, 1"
+        "ADDS_A_STANDBY_WITHOUT_THE_RECORD, 14",
+        "DOES_NOT_WAIT_FOR_THE_CHECKPOINTER, 3"
     })
     void isCaught(Mutant mutant, long firstSeed) {
         boolean caught =

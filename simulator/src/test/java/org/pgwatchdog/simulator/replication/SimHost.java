@@ -20,6 +20,9 @@ final class SimHost {
 
     long slowUntil;
 
+    /// Until then the second request of each write of the record does not arrive.
+    long losesProposalsUntil;
+
     /// For each other host, until when nothing passes between the two.
     final long[] separatedUntil;
 

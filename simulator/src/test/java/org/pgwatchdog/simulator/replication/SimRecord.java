@@ -143,6 +143,7 @@ final class SimRecord {
         for (SimHost target : world.hosts) {
             target.daemon
                     .filter(_ -> daemon.getsThrough(target))
+                    .filter(_ -> request.isBlank() || world.now() >= target.losesProposalsUntil)
                     .ifPresent(member ->
                             member.after(world.latency(), () -> answer(target, request, arrival)));
         }
