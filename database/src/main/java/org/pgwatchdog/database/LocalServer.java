@@ -213,15 +213,14 @@ public final class LocalServer {
         start(mayResume, List.of());
     }
 
-    /// Restarts a primary as a primary. If it is fenced and its permit expires meanwhile, it may start as a standby. After a
-    /// failure or an interruption it [#awaitsRestart].
+    /// Restarts a primary as a primary. If it is fenced and its permit expires meanwhile, it may start as a standby. It
+    /// [#awaitsRestart] until [#tidyAfterStart], because a server that is terminated early in its start still appears shut down.
     public void restartAsPrimary() throws IOException {
         restarting = true;
         try {
             marker.beginRestart(name);
             Shutdown.stop(data, STOP_MAX);
             startAsConfigured();
-            marker.endRestart(name);
         } finally {
             restarting = false;
         }

@@ -97,14 +97,19 @@ record Restarts(Databases databases, Cluster cluster) {
     }
 
     private static Reply restartPrimary(Database database) {
+        int backend = database.member().backend();
         try {
             database.change(() -> database.server().restartAsPrimary());
+            // The state of a primary is unknown until it accepts connections.
+            boolean _ = Polling.until(RETURN, () -> !database.report().is(Report.State.UNKNOWN));
+            if (!database.report().is(Report.State.PRIMARY)) {
+                throw StepFailure.of("it has not started as the primary; see pgwatchdog status");
+            }
+            database.change(() -> database.server().tidyAfterStart());
+            return Reply.done(backend, "");
         } catch (StepFailure e) {
-            return Reply.failed(database.member().backend(), e.trouble());
+            return Reply.failed(backend, e.trouble());
         }
-        // The state of a primary is unknown until it accepts connections.
-        boolean _ = Polling.until(RETURN, () -> !database.report().is(Report.State.UNKNOWN));
-        return Reply.done(database.member().backend(), "");
     }
 
     private void restartStandby(Database database, Keeper keeper) throws StepFailure {

@@ -33,7 +33,10 @@ class RollingRestartTest {
     void oneLimitIsLoweredAndAnotherIsRaised() throws Exception {
         Trio created = new Trio();
         created.limits = new FailoverLimits(-1, Duration.ZERO, SynchronousMode.ON);
-        try (Trio trio = created.form()) {
+        try (Trio trio = created) {
+            trio.server(0).restartAsPrimary();
+            assertThat(trio.server(0).awaitsRestart()).as("until it is seen to answer").isTrue();
+            trio.form();
             unloggedDataPreventsASwitchover(trio);
             configure(trio, "01", "max_connections = 50");
             assertThat(restart(trio, false).failure().toString())
