@@ -219,6 +219,9 @@ public final class Setup {
             notes.add(
                     "there is no failover_command: when the primary fails, pgwatchdog promotes no standby. This is correct only if another tool promotes one. With --manage-replication, pgwatchdog performs the failover");
         }
+        for (String unit : disabledUnits(result.settings())) {
+            notes.add(unit + " does not start at boot until you run: systemctl enable " + unit);
+        }
         notes.addAll(host.ignoredPools());
         notes.forEach(note -> report.add("note: " + note));
         result.warnings().forEach(warning -> report.add("warning: " + warning));
@@ -411,10 +414,7 @@ public final class Setup {
         if (!host.startsServices()) {
             return "restart pgpool, then start pgwatchdog's container";
         }
-        String service =
-                pool.flatMap(Pool::service)
-                        .or(() -> host.services().stream().findFirst())
-                        .orElse("pgpool");
+        String service = poolUnit();
         if (request.replication().updatesRoles() && postgres.restarts().isEmpty()) {
             // After a reload, pgpool's checks may miss a new entry of pool_passwd once. That is
             // harmless only if they cannot cause a failover.
@@ -442,12 +442,23 @@ public final class Setup {
         return startCommand(postgres, settings, service);
     }
 
+    private String poolUnit() {
+        return pool.flatMap(Pool::service)
+                .or(() -> host.services().stream().findFirst())
+                .orElse("pgpool");
+    }
+
+    private List<String> disabledUnits(WatchdogSettings settings) {
+        Optional<String> installed = Optional.of(poolUnit()).filter(host.services()::contains);
+        return host.startsServices()
+                ? DisabledUnits.of(request.root(), settings, installed)
+                : List.of();
+    }
+
     /// @param service the unit of Pgpool-II
     private String startCommand(
             PostgresChanges postgres, WatchdogSettings settings, String service) {
-        Optional<String> installed = Optional.of(service).filter(host.services()::contains);
-        List<String> enabled =
-                new ArrayList<>(DisabledUnits.of(request.root(), settings, installed));
+        List<String> enabled = new ArrayList<>(disabledUnits(settings));
         enabled.add("pgwatchdog");
         return "systemctl enable "
                 + String.join(" ", enabled)

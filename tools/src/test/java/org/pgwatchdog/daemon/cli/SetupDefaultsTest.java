@@ -105,6 +105,8 @@ class SetupDefaultsTest {
         assertThat(setup(0, THREE, PRIMARY))
                 .contains("next: systemctl enable postgresql@15-main pgpool2 pgwatchdog &&");
 
+        assertThat(setup(0, "--dry-run")).contains("systemctl enable pgpool2");
+
         Path wants =
                 Files.createDirectories(root.resolve("etc/systemd/system/multi-user.target.wants"));
         for (Path unit : units) {
