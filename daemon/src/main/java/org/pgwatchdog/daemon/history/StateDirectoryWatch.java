@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.command.DiskReserve;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.status.NoticeLog;
@@ -66,7 +65,6 @@ public final class StateDirectoryWatch implements AutoCloseable {
         }
         failing = problem != null;
         if (problem == null) {
-            new DiskReserve(directory).fill();
             notices.tell("STATE_DIR", NoticeLevel.INFO, "state_dir can be written to again");
         } else {
             notices.tell(
