@@ -3,9 +3,6 @@ package org.pgwatchdog.itest.cluster;
 import com.google.gson.JsonElement;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +19,7 @@ import org.pgwatchdog.daemon.loop.FlightFile;
 import org.pgwatchdog.daemon.loop.Replay;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
+import org.pgwatchdog.itest.net.LocalHttp;
 import org.pgwatchdog.itest.net.Netns;
 
 /// A node that is our daemon beside a Pgpool-II whose own watchdog is off.
@@ -30,7 +28,6 @@ import org.pgwatchdog.itest.net.Netns;
 public final class JavaNode implements ClusterNode {
 
     private static final int HTTP_PORT = 9900;
-    private static final int HTTP_MILLIS = 2_000;
 
     /// Nobody's credentials but the instance's own.
     private static final Map<String, String> ENVIRONMENT =
@@ -392,7 +389,7 @@ public final class JavaNode implements ClusterNode {
         if (!isRunning()) {
             return Optional.empty();
         }
-        return host.call(Duration.ofMillis(4L * HTTP_MILLIS), () -> get(path));
+        return LocalHttp.get(host, HTTP_PORT, path, Duration.ofSeconds(2));
     }
 
     @Override
@@ -448,23 +445,6 @@ public final class JavaNode implements ClusterNode {
     @Override
     public String toString() {
         return "Java node " + id;
-    }
-
-    private static Optional<String> get(String path) {
-        try (Socket socket = new Socket()) {
-            socket.setSoTimeout(HTTP_MILLIS);
-            socket.connect(new InetSocketAddress("127.0.0.1", HTTP_PORT), HTTP_MILLIS);
-            String request = "GET " + path + " HTTP/1.0\r\nHost: localhost\r\n\r\n";
-            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            byte[] all = socket.getInputStream().readAllBytes();
-            String answer = new String(all, StandardCharsets.UTF_8);
-            int body = answer.indexOf("\r\n\r\n");
-            return answer.startsWith("HTTP/1.") && answer.startsWith(" 200 ", 8) && body > 0
-                    ? Optional.of(answer.substring(body + 4))
-                    : Optional.empty();
-        } catch (IOException e) {
-            return Optional.empty();
-        }
     }
 
     private static long sizeOf(Path file) {
