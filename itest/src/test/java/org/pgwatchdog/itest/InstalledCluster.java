@@ -18,6 +18,7 @@ import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Layout;
 import org.pgwatchdog.itest.net.TestHosts;
+import org.pgwatchdog.itest.net.WorkingDirectory;
 import org.pgwatchdog.itest.systemd.ManualPage;
 import org.pgwatchdog.itest.systemd.SystemdHost;
 
@@ -41,6 +42,8 @@ final class InstalledCluster implements AutoCloseable {
     private final List<SystemdHost> machines = new CopyOnWriteArrayList<>();
     private final List<SystemdHost> lost = new CopyOnWriteArrayList<>();
 
+    private Optional<WorkingDirectory> disks = Optional.empty();
+
     /// The host on which `pgwatchdog status` is run.
     private int observer = 1;
 
@@ -54,11 +57,17 @@ final class InstalledCluster implements AutoCloseable {
 
     /// The same, in a network that has `spare` more addresses for [#install].
     InstalledCluster(int count, int spare) throws IOException {
+        this(count, spare, false);
+    }
 
+    private InstalledCluster(int count, int spare, boolean keepsFiles) throws IOException {
         shared = Files.createTempDirectory(Path.of("target"), "shared-");
         Turn.takeDatabases();
         network = TestHosts.create(Layout.SWITCH, count + spare, 0);
         try {
+            if (keepsFiles) {
+                disks = Optional.of(WorkingDirectory.inMemory(network));
+            }
             IntStream.range(0, count).forEach(id -> machines.add(boot(id)));
         } catch (AssertionError | RuntimeException e) {
             close();
@@ -66,8 +75,19 @@ final class InstalledCluster implements AutoCloseable {
         }
     }
 
+    /// Boots hosts that keep their files when they lose power, for [#powerOn].
+    static InstalledCluster withDisks(int count) throws IOException {
+        return new InstalledCluster(count, 0, true);
+    }
+
+    private SystemdHost bootFromDisk(int id) {
+        Path disk = disks.orElseThrow().directory("pg" + (id + 1));
+        return SystemdHost.boot(network.host(id), Path.of("/"), disk);
+    }
+
     private SystemdHost boot(int id) {
-        SystemdHost machine = SystemdHost.boot(network.host(id));
+        SystemdHost machine =
+                disks.isPresent() ? bootFromDisk(id) : SystemdHost.boot(network.host(id));
         String names =
                 IntStream.range(0, network.hosts().size())
                         .mapToObj(host -> network.host(host).address() + " pg" + (host + 1) + "\n")
@@ -76,6 +96,8 @@ final class InstalledCluster implements AutoCloseable {
         String mount =
                 "mkdir -p %1$s; mount --bind /checkout/itest/%2$s %1$s; chown postgres: %1$s";
         machine.run("sh", "-ec", mount.formatted(SHARED, shared)).orThrow();
+        // A test host begins without enabled units, whereas Debian's packages enable theirs.
+        machine.run("systemctl", "enable", "postgresql", "pgpool2").orThrow();
         return machine;
     }
 
@@ -89,6 +111,16 @@ final class InstalledCluster implements AutoCloseable {
         // The virtual IP would otherwise remain on its interface.
         network.renew(address);
         network.pullCable(address);
+    }
+
+    /// Boots a lost host of a cluster [#withDisks]. It starts its enabled services, and does not mount [#SHARED].
+    void powerOn(int id) {
+        network.plugCable(id);
+        machines.set(id, bootFromDisk(id));
+    }
+
+    boolean isRunning(int id) {
+        return !lost.contains(machine(id));
     }
 
     /// Boots a new machine with an empty database cluster as host `id`, which is either the next host or one that was lost.
@@ -249,6 +281,7 @@ final class InstalledCluster implements AutoCloseable {
     public void close() {
         machines.stream().filter(one -> !lost.contains(one)).forEach(SystemdHost::close);
         network.close();
+        disks.ifPresent(WorkingDirectory::close);
         Command.mustRun("rm", "-rf", shared.toString());
         Turn.giveDatabasesBack();
     }

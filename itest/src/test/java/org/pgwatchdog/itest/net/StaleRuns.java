@@ -52,6 +52,8 @@ final class StaleRuns {
     /// Deletes a directory and all in it, as far as that is possible. Processes that are dying may still
     /// make and delete files there.
     static void deleteTree(Path directory) {
+        // This has no effect unless the directory is a mount point.
+        Command.run(Command.PATIENCE, List.of("umount", "--lazy", directory.toString()));
         String problem = "";
         for (int attempt = 0; attempt < ATTEMPTS && Files.exists(directory); attempt++) {
             try (Stream<Path> all = Files.walk(directory)) {

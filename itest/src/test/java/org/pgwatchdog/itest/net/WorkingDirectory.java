@@ -31,6 +31,14 @@ public final class WorkingDirectory implements AutoCloseable {
         }
     }
 
+    /// The same on a tmpfs, so that the load on this machine's disk does not delay the cluster.
+    public static WorkingDirectory inMemory(TestHosts hosts) {
+        WorkingDirectory directory = of(hosts);
+        Command.mustRun(
+                "mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", directory.path.toString());
+        return directory;
+    }
+
     /// A directory in it, made if it was not there.
     public Path directory(String name) {
         try {
