@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
@@ -30,7 +31,7 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 /// step continues with the cluster that the previous step has left.
 @Order(Turn.THIRD_DATABASES)
 @RequiresSystemd
-@ResourceLock(PackageIT.BUILD_LOCK)
+@ResourceLock(value = PackageIT.BUILD_LOCK, mode = ResourceAccessMode.READ)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NewClusterIT {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.pgwatchdog.itest.cluster.NativeRelease;
 import org.pgwatchdog.itest.net.Await;
@@ -34,11 +35,11 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 /// its unit where RHEL has them.
 @Order(Turn.FIRST)
 @RequiresSystemd
-@ResourceLock(PackageIT.BUILD_LOCK)
+@ResourceLock(value = PackageIT.BUILD_LOCK, mode = ResourceAccessMode.READ)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PackageIT {
-    /// For tests that run `packaging/build`, which works in one directory.
+    /// For tests that run `packaging/build`, which works in one directory. Tests that only use [BuiltPackages] can share it.
     static final String BUILD_LOCK = "packaging/build";
 
     private static final Duration INSTALLATION = Duration.ofMinutes(3);
