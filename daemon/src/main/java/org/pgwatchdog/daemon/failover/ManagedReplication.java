@@ -28,6 +28,7 @@ import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.ServerReadiness;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Trouble;
 
 /// Replication on a running node with `manage_replication = on`. Thread-safe.
 public final class ManagedReplication implements ReplicationAccess, AutoCloseable {
@@ -172,7 +173,24 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
         Optional<String> obstacle =
                 begins || order.forced() ? Optional.empty() : replication.whyMaintenanceMustLast();
         return obstacle.map(why -> Reply.failed(-1, why))
-                .orElseGet(() -> maintenance().setEverywhere(begins, order.forced()));
+                .orElseGet(() ->
+                        begins
+                                ? maintenance().setEverywhere(true, order.forced())
+                                : endMaintenance(order.forced()));
+    }
+
+    /// An operator who has restored the primary must learn that the cluster does not stay in that state.
+    private Reply endMaintenance(boolean forced) {
+        boolean setBack =
+                replication.reports().stream()
+                        .anyMatch(one -> one.trouble().code() == Trouble.Code.SET_BACK);
+        Reply reply = maintenance().setEverywhere(false, forced);
+        return setBack && reply.succeeded()
+                ? Reply.done(
+                        -1,
+                        reply.text()
+                                + "\nthe primary was set back, so the cluster continues with the later commits of the standbys; to set the whole cluster back, see docs/backup.md")
+                : reply;
     }
 
     /// The databases for a status. Blocks for a second and a half at most.

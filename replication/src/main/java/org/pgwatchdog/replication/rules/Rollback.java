@@ -68,7 +68,7 @@ public final class Rollback {
                     cause + ", so it is read-only",
                     maintenance
                             ? "to keep this state, stop the standbys and run SELECT pg_promote() on this server; otherwise, pgwatchdog maintenance off restores the later commits from the standbys"
-                            : "it receives them from a server that has them");
+                            : "start the servers that have these commits; the cluster then continues automatically");
         }
         boolean lacks =
                 server.backend() == record.primary()
