@@ -195,7 +195,7 @@ class DaemonTest {
                 if_down_cmd = '%s'
                 arping_cmd = ''
                 """
-                        .formatted(20_000 + id, 5 - id, own, http[id], "203.0.113.99", up, down));
+                        .formatted(20_000 + id, 5 - id, own, http[id], "127.0.0.99", up, down));
         Files.writeString(config(id), text + extra);
         return daemons.create(config(id), OptionalInt.of(id), directory);
     }

@@ -174,7 +174,7 @@ class ExplainDaemonTest {
                 state_dir = '%s'
                 http_listen = ''
                 local_pgpool = off
-                delegate_ip = '203.0.113.99'
+                delegate_ip = '127.0.0.99'
                 if_up_cmd = '%s'
                 if_down_cmd = '%s'
                 arping_cmd = ''

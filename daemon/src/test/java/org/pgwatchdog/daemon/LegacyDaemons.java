@@ -84,7 +84,7 @@ final class LegacyDaemons implements AutoCloseable {
                 http_listen = '127.0.0.1:%d'
                 local_pgpool = off
                 bridge_mode = 'off'
-                delegate_IP = '203.0.113.99'
+                delegate_IP = '127.255.255.255'
                 if_up_cmd = '%s'
                 if_down_cmd = '%s'
                 arping_cmd = '/bin/true'

@@ -13,7 +13,9 @@ import java.net.SocketException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.pgwatchdog.core.legacy.message.LegacyMessage;
 import org.pgwatchdog.core.legacy.message.LegacyStatus;
@@ -32,8 +34,9 @@ import org.pgwatchdog.wire.legacy.LegacyPacketCodec;
 /// A 3.4 node as the protocol's description has it, on loopback, with plain sockets: serves one connection
 /// after the other and waits without a time-out, as natives do. What it answers is a script.
 public final class ScriptedNative implements AutoCloseable {
-    /// The `delegate_IP` of all nodes here.
-    public static final String DELEGATE_IP = "203.0.113.99";
+    /// The `delegate_IP` of all nodes here. It is the only loopback address that does not answer a
+    /// ping, so it counts as unused.
+    public static final String DELEGATE_IP = "127.255.255.255";
 
     private final MemberIdentity identity;
     private final LegacyPacketCodec codec;
@@ -46,6 +49,7 @@ public final class ScriptedNative implements AutoCloseable {
     private volatile Function<LegacyMessage, Optional<LegacyMessage>> script = this::natively;
     private volatile boolean frozen;
     private volatile ServerSocket listener = new ServerSocket();
+    private volatile CompletableFuture<Void> served = CompletableFuture.completedFuture(null);
     private final DatagramSocket ear;
 
     /// A node that listens for heartbeats, but not yet for peers.
@@ -70,7 +74,7 @@ public final class ScriptedNative implements AutoCloseable {
         ServerSocket bound =
                 new ServerSocket(identity.wdPort(), 50, InetAddress.getLoopbackAddress());
         listener = bound;
-        Thread.ofVirtual().start(() -> serve(bound));
+        served = CompletableFuture.runAsync(() -> serve(bound), Thread::startVirtualThread);
         return this;
     }
 
@@ -229,5 +233,7 @@ public final class ScriptedNative implements AutoCloseable {
     public void close() throws IOException {
         listener.close();
         ear.close();
+        // The port stays in use until the thread has returned from accept().
+        served.completeOnTimeout(null, frozen ? 0 : 1, TimeUnit.SECONDS).join();
     }
 }
