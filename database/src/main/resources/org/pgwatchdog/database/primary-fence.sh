@@ -224,7 +224,11 @@ choose_role() {
             return
         fi
     elif ! is_listed "former $data"; then
-        exit 0
+        if is_disabled; then
+            exit 0
+        fi
+        start_unless_set_back
+        return
     fi
     if is_disabled; then
         echo "pgwatchdog is disabled: PostgreSQL starts as a primary, even if another server is the primary now"

@@ -131,7 +131,7 @@ class PrimaryFenceScriptTest {
             throws Exception {
         try (SocketServers servers = new SocketServers()) {
             String stop = "pg_ctl -D d0 -w -m " + shutdown + " stop";
-            servers.sh(stop + "; cp -a d0 d1; cp -a d0 d2");
+            servers.sh(stop + "; cp -a d0 d1; cp -a d0 d2; cp -a d0 d3");
             servers.start(0);
             String lsn =
                     servers.sql(
@@ -147,6 +147,9 @@ class PrimaryFenceScriptTest {
 
             assertThat(isHeldBackAtStart(servers.data(0))).isFalse();
             assertThat(isHeldBackAtStart(servers.data(1))).isTrue();
+            data = servers.data(3).path();
+            beforeStart();
+            assertThat(servers.data(3).isHeldBack()).as("a copy that replaced a standby").isTrue();
             new MaintenanceMarker(state).set(true);
             assertThat(isHeldBackAtStart(servers.data(0))).isFalse();
             assertThat(isHeldBackAtStart(servers.data(2))).isTrue();
