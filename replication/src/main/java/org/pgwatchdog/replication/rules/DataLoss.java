@@ -80,8 +80,12 @@ record DataLoss(
     }
 
     static boolean isSynchronous(Report server) {
-        return SynchronousStandbys.of(server.server().synchronousNames()).count() > 0
-                && !server.has(Flag.COMMITS_LOCALLY);
+        return requiresStandbys(server) && !server.has(Flag.COMMITS_LOCALLY);
+    }
+
+    /// Whether the commits of at least some sessions may wait for a standby.
+    static boolean requiresStandbys(Report server) {
+        return SynchronousStandbys.of(server.server().synchronousNames()).count() > 0;
     }
 
     /// Returns the reason why a synchronously acknowledged commit may be on none of the standbys; empty if there is

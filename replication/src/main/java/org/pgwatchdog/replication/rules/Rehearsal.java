@@ -222,7 +222,7 @@ public final class Rehearsal {
                         found.add("%s is '%s' here and '%s' there".formatted(name, value, wanted));
                     }
                 });
-        if (DataLoss.isSynchronous(primary) && standby.server().synchronousNames().isBlank()) {
+        if (DataLoss.requiresStandbys(primary) && standby.server().synchronousNames().isBlank()) {
             found.add("synchronous_standby_names is empty here");
         }
         return found.isEmpty()

@@ -434,7 +434,7 @@ public final class Succession {
                         .filter(one -> one.backend() == wish.lost())
                         .anyMatch(one -> !one.is(State.PRIMARY) && !one.is(State.UNKNOWN));
         boolean synchronous =
-                DataLoss.isSynchronous(standby) || DataLoss.isSynchronous(wish.lastPrimary());
+                DataLoss.requiresStandbys(standby) || DataLoss.requiresStandbys(wish.lastPrimary());
         return standby.receiver().activity() == Report.Activity.ABSENT
                 && (primaryIsOver || !synchronous || wish.forced());
     }

@@ -155,6 +155,15 @@ final class SafePromotionTest {
     }
 
     @Test
+    void aStandbyThatCanStillConfirmCommitsDelaysTheFailoverAlthoughOneRoleCommitsLocally() {
+        Report last = flagged(Flag.COMMITS_LOCALLY, synchronous(ANY, primary(0, 1, 500)));
+        succession = failover(last, -1, false);
+        Report reconnecting = flagged(Flag.RELOAD_FAILS, waiting(2, 1, 500, 0));
+        assertThat(next(silent(0), cutOff(1, 1, 500), reconnecting))
+                .isEqualTo(new Step.CutOff(List.of(2)));
+    }
+
+    @Test
     void aPrimaryThatWasRestoredFromASnapshotCatchesUpBeforeItIsPromoted() {
         succession = new Succession(NAMES, new Succession.Wish(-1, 0, false, primary(0, 1, 500)));
         assertThat(next(flagged(Flag.ISOLATED, cutOff(0, 1, 300)), cutOff(1, 1, 500)))
