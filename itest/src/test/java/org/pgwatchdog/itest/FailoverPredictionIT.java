@@ -22,7 +22,7 @@ import org.pgwatchdog.itest.net.Await;
 /// that the outcome is the predicted one. The rows share a cluster, which is replaced if one of them fails.
 ///
 /// The property `itest.changes` is a regular expression that selects rows by their names.
-@Order(Turn.FIRST)
+@Order(Turn.EARLY)
 @RequiresSystemd
 @ResourceLock(value = PackageIT.BUILD_LOCK, mode = ResourceAccessMode.READ)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

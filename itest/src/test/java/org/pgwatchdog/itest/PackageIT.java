@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.pgwatchdog.itest.cluster.NativeRelease;
 import org.pgwatchdog.itest.net.Await;
@@ -35,11 +34,12 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 /// its unit where RHEL has them.
 @Order(Turn.FIRST)
 @RequiresSystemd
-@ResourceLock(value = PackageIT.BUILD_LOCK, mode = ResourceAccessMode.READ)
+@ResourceLock(PackageIT.BUILD_LOCK)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PackageIT {
     /// For tests that run `packaging/build`, which works in one directory. Tests that only use [BuiltPackages] can share it.
+    /// This class does not, because its commands exceed their time limits while another cluster is being installed.
     static final String BUILD_LOCK = "packaging/build";
 
     private static final Duration INSTALLATION = Duration.ofMinutes(3);
