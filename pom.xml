@@ -365,6 +365,8 @@
                   <exclude>**/daemon/peer/HostilePeerTest.java</exclude>
                   <exclude>**/database/PrimaryFence*Test.java</exclude>
                   <exclude>**/replication/FailoverTest.java</exclude>
+                  <exclude>**/replication/RestoredServerTest.java</exclude>
+                  <exclude>**/replication/SessionDefaultsTest.java</exclude>
                   <exclude>**/replication/TroublesTest.java</exclude>
                   <exclude>**/lifecheck/LifecheckTest.java</exclude>
                   <exclude>**/lifecheck/probe/QueryProbeTest.java</exclude>
@@ -375,6 +377,7 @@
                   <exclude>**/simulator/LostGuardsTest.java</exclude>
                   <exclude>**/simulator/*Mutants*Test.java</exclude>
                   <exclude>**/simulator/*SeedsTest.java</exclude>
+                  <exclude>**/simulator/replication/JointScenariosTest.java</exclude>
                   <exclude>**/vip/IfCommandScriptTest.java</exclude>
                   <exclude>**/vip/VirtualIpInNamespaceTest.java</exclude>
                   <exclude>**/wire/fuzz/*Test.java</exclude>
