@@ -99,7 +99,8 @@ record NodeReports(
         return Tools.load().examine(options, request, status);
     }
 
-    /// Asks again while the readiness checks are in progress, until the time is over.
+    /// Asks again while the readiness checks are in progress. When the time is over, the last answer is used, because
+    /// many checks of `doctor` wait for it.
     private CompletableFuture<StatusDocument> settledStatus(TimeLimit time) {
         return status().thenComposeAsync(
                         now -> {
@@ -111,6 +112,11 @@ record NodeReports(
                                             .isPresent();
                             return pending && !time.spent() && Waits.sleep(RETRY)
                                     ? settledStatus(time)
+                                            .exceptionally(_ -> now)
+                                            .completeOnTimeout(
+                                                    now,
+                                                    time.remaining().toMillis(),
+                                                    TimeUnit.MILLISECONDS)
                                     : CompletableFuture.completedFuture(now);
                         },
                         NodeReports::inBackground);
