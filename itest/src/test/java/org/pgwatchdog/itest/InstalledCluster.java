@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -246,6 +247,22 @@ final class InstalledCluster implements AutoCloseable {
                 "the status",
                 STEP,
                 () -> Optional.of(status()).filter(condition.negate()).map(text -> text + logs()));
+    }
+
+    /// Returns the output of `doctor`, which is repeated while a busy machine makes its checks exceed their time limits.
+    String doctor(int id) {
+        var output = new AtomicReference<String>();
+        Await.until(
+                "a complete doctor on pg" + (id + 1),
+                STEP,
+                () -> {
+                    output.set(machine(id).run(STEP, "pgwatchdog", "doctor").output());
+                    return Optional.of(output.get())
+                            .filter(text ->
+                                    text.contains("no result within")
+                                            || text.contains("timed out after"));
+                });
+        return output.get();
     }
 
     /// Waits until `doctor` has neither a warning nor a failure on the host of any backend.

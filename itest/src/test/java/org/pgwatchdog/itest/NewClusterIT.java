@@ -87,7 +87,7 @@ class NewClusterIT {
     @Test
     @Order(1)
     void commandsOfTheReadmeMakeAPrimaryAndTwoStandbys() {
-        assertThat(machines.get(1).run(STEP, "pgwatchdog", "doctor").output())
+        assertThat(cluster.doctor(1))
                 .containsPattern("\nreplication +ok")
                 .containsPattern("\nroles +ok");
         production.assertHostFilesAreUnchanged();
@@ -194,14 +194,14 @@ class NewClusterIT {
         assertThat(cluster.sh(2, "cat " + DATA + "/pgwatchdog.pgpass")).contains(derived);
         assertThat(cluster.primary()).isZero();
 
-        assertThat(machines.get(2).run(STEP, "pgwatchdog", "doctor").output())
+        assertThat(cluster.doctor(2))
                 .containsPattern("\nauthkey +ok")
                 .contains("pgwatchdog setup --update-roles");
         String next =
                 cluster.sh(2, "pgwatchdog setup --update-roles").replaceFirst("(?s).*\nnext: ", "");
         cluster.sh(2, next);
         cluster.awaitCluster(0);
-        assertThat(machines.get(2).run(STEP, "pgwatchdog", "doctor").output())
+        assertThat(cluster.doctor(2))
                 .containsPattern("\nbackend-logins +ok")
                 .contains("DROP ROLE pgwatchdog_check_");
     }
