@@ -27,6 +27,10 @@ public final class WorldStore {
 
     /// The world as it was `lag` before `now`.
     public synchronized World seenAt(Instant now, Duration lag) {
+        if (lag.isZero()) {
+            // The machine's clock may have been set back since the last write.
+            return current();
+        }
         Instant moment = now.minus(lag);
         for (Version version : newestFirst) {
             if (!version.since().isAfter(moment)) {
