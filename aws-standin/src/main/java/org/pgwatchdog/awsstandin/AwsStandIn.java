@@ -2,20 +2,17 @@ package org.pgwatchdog.awsstandin;
 
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.pgwatchdog.awsstandin.api.CallLog;
 import org.pgwatchdog.awsstandin.api.Gateway;
 import org.pgwatchdog.awsstandin.control.ControlService;
+import org.pgwatchdog.awsstandin.control.Isolation;
+import org.pgwatchdog.awsstandin.control.Listeners;
+import org.pgwatchdog.awsstandin.control.StandInState;
 import org.pgwatchdog.awsstandin.ec2.Ec2Service;
 import org.pgwatchdog.awsstandin.fault.Denials;
-import org.pgwatchdog.awsstandin.fault.FaultEffect;
-import org.pgwatchdog.awsstandin.fault.FaultMatch;
 import org.pgwatchdog.awsstandin.fault.Faults;
 import org.pgwatchdog.awsstandin.fault.Throttles;
 import org.pgwatchdog.awsstandin.fault.Timings;
@@ -31,7 +28,6 @@ import org.pgwatchdog.awsstandin.sign.SignatureCheck;
 import org.pgwatchdog.awsstandin.sign.SigningRegions;
 import org.pgwatchdog.awsstandin.sts.IamService;
 import org.pgwatchdog.awsstandin.sts.StsService;
-import org.pgwatchdog.awsstandin.world.InstanceRules;
 import org.pgwatchdog.awsstandin.world.InstanceState;
 import org.pgwatchdog.awsstandin.world.World;
 import org.pgwatchdog.awsstandin.world.WorldStore;
@@ -45,7 +41,6 @@ public final class AwsStandIn implements AutoCloseable {
     /// Its secret.
     public static final String TEST_SECRET = "standin/secret/of/the/tester/0123456789ab";
 
-    private final WorldStore store;
     private final KeyRing keys = new KeyRing();
     private final Faults faults = new Faults();
     private final Denials denials = new Denials();
@@ -55,12 +50,11 @@ public final class AwsStandIn implements AutoCloseable {
     private final Gateway gateway;
     private final MetadataService metadata;
     private final TcpForwarder forwarder;
-    private final SortedMap<String, HttpFront> fronts = new TreeMap<>();
-    private final Map<String, URI> gates = new ConcurrentHashMap<>();
-    private final Map<String, List<String>> isolations = new ConcurrentHashMap<>();
+    private final Listeners listeners = new Listeners();
+    private final StandInState state;
 
     private AwsStandIn(World world, Timings timings) {
-        this.store = new WorldStore(world);
+        WorldStore store = new WorldStore(world);
         this.timings = timings;
         this.gateway =
                 new Gateway(
@@ -77,6 +71,18 @@ public final class AwsStandIn implements AutoCloseable {
                         timings);
         this.metadata = new MetadataService(store, timings, faults, keys);
         this.forwarder = new TcpForwarder(store);
+        this.state =
+                new StandInState(
+                        store,
+                        gateway.log(),
+                        keys,
+                        metadata,
+                        faults,
+                        denials,
+                        throttles,
+                        timings,
+                        listeners,
+                        new Isolation(faults, forwarder));
         keys.add(AccessKey.ofUser(TEST_KEY_ID, TEST_SECRET, "tester", world.account()));
     }
 
@@ -132,70 +138,48 @@ public final class AwsStandIn implements AutoCloseable {
     /// @return where it listens
     public InetSocketAddress open(TcpForwarder.Gate gate, InetSocketAddress listen) {
         InetSocketAddress at = forwarder.open(gate, listen);
-        gates.put(
-                "gate " + gate.address() + ":" + gate.port(),
-                URI.create("tcp://" + at.getAddress().getHostAddress() + ":" + at.getPort()));
+        listeners.addGate("gate " + gate.address() + ":" + gate.port(), at);
         return at;
     }
 
     /// All endpoints by name: services, `control`, instances by id for their metadata, gates.
     public SortedMap<String, URI> endpoints() {
-        SortedMap<String, URI> all = new TreeMap<>(gates);
-        fronts.keySet().forEach(name -> all.put(name, endpoint(name)));
-        return Collections.unmodifiableSortedMap(all);
+        return listeners.endpoints();
     }
 
     /// Closes a listener by name: connections are refused.
     public void unplug(String name) {
-        front(name).unplug();
+        listeners.named(name).unplug();
     }
 
     /// Opens it again on the same port.
     public void plug(String name) {
-        front(name).plug();
+        listeners.named(name).plug();
     }
 
     /// The world as it is, not as lagging reads see it.
     public World world() {
-        return store.current();
+        return state.world();
     }
 
     /// Changes the world by hand, past the API and its log: what an operator on the console does.
     public void change(Consumer<World> rules) {
-        store.write(
-                timings.instant(),
-                world -> {
-                    rules.accept(world);
-                    return true;
-                });
+        state.change(rules);
     }
 
     /// Stops, starts or terminates an instance.
     public void instance(String instanceId, InstanceState state) {
-        change(world -> InstanceRules.put(world, instanceId, state));
+        this.state.instance(instanceId, state);
     }
 
     /// Cuts an instance off: its API calls hang, packets to it disappear. Its metadata stays reachable.
     public void isolate(String instanceId) {
-        forwarder.isolate(instanceId);
-        isolations.computeIfAbsent(
-                instanceId,
-                id ->
-                        List.of("ec2:*", "route53:*", "s3:*", "sts:*").stream()
-                                .map(action ->
-                                        faults.add(
-                                                FaultMatch.action(action).by(id),
-                                                new FaultEffect.Hang()))
-                                .toList());
+        state.isolation().begin(instanceId);
     }
 
     /// Ends [#isolate]; hanging calls end without effect.
     public void rejoin(String instanceId) {
-        forwarder.rejoin(instanceId);
-        List<String> ids = isolations.remove(instanceId);
-        if (ids != null) {
-            ids.forEach(faults::remove);
-        }
+        state.isolation().end(instanceId);
     }
 
     /// The buckets and objects of S3.
@@ -239,7 +223,7 @@ public final class AwsStandIn implements AutoCloseable {
     @Override
     public void close() {
         faults.clear();
-        fronts.values().forEach(HttpFront::close);
+        listeners.close();
         forwarder.close();
     }
 
@@ -247,7 +231,7 @@ public final class AwsStandIn implements AutoCloseable {
         for (String service : List.of("ec2", "route53", "s3", "sts")) {
             open(settings, service, request -> gateway.answer(service, request));
         }
-        ControlService control = new ControlService(this);
+        ControlService control = new ControlService(state);
         open(settings, "control", control::answer);
         for (String id : world().instances().keySet()) {
             open(settings, id, request -> metadata.answer(id, request));
@@ -264,24 +248,10 @@ public final class AwsStandIn implements AutoCloseable {
     }
 
     private void open(StandInSettings settings, String name, HttpFront.Handler handler) {
-        fronts.put(
-                name,
-                new HttpFront(
-                        name,
-                        new InetSocketAddress(settings.host(), settings.port(name)),
-                        handler));
-    }
-
-    private HttpFront front(String name) {
-        HttpFront front = fronts.get(name);
-        if (front == null) {
-            throw new IllegalArgumentException(
-                    "no listener " + name + "; there are " + fronts.keySet());
-        }
-        return front;
+        listeners.open(name, new InetSocketAddress(settings.host(), settings.port(name)), handler);
     }
 
     private URI endpoint(String name) {
-        return URI.create(front(name).url());
+        return listeners.endpoint(name);
     }
 }

@@ -2,6 +2,7 @@ package org.pgwatchdog.awsstandin;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -28,6 +29,10 @@ class ArchitectureTest {
                             "com.google.gson..",
                             "org.jspecify..",
                             "org.slf4j");
+
+    @ArchTest
+    static final ArchRule packagesHaveNoCycles =
+            slices().matching("org.pgwatchdog.(**)").should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule theWorldIsPure =

@@ -3,7 +3,6 @@ package org.pgwatchdog.awsstandin.control;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import org.pgwatchdog.awsstandin.AwsStandIn;
 import org.pgwatchdog.awsstandin.fault.FaultEffect;
 import org.pgwatchdog.awsstandin.fault.FaultMatch;
 import org.pgwatchdog.awsstandin.fault.Faults;
@@ -20,12 +19,12 @@ import org.pgwatchdog.awsstandin.world.Refusal;
 import org.pgwatchdog.awsstandin.world.World;
 
 /// The control API: small JSON over HTTP, unsigned, for scripts and the demo; Java tests use
-/// [AwsStandIn] itself. README.md of this module lists the paths.
+/// `AwsStandIn` itself. README.md of this module lists the paths.
 public final class ControlService {
-    private final AwsStandIn standIn;
+    private final StandInState standIn;
     private final Dump dump;
 
-    public ControlService(AwsStandIn standIn) {
+    public ControlService(StandInState standIn) {
         this.standIn = standIn;
         this.dump = new Dump(standIn);
     }
@@ -58,7 +57,9 @@ public final class ControlService {
             case "/calls" -> json(Dump.calls(standIn.log().all()));
             case "/endpoints" -> {
                 JsonObject all = new JsonObject();
-                standIn.endpoints().forEach((name, url) -> all.addProperty(name, url.toString()));
+                standIn.listeners()
+                        .endpoints()
+                        .forEach((name, url) -> all.addProperty(name, url.toString()));
                 yield json(all);
             }
             case "/faults" -> {
@@ -133,8 +134,8 @@ public final class ControlService {
             case "start" -> standIn.instance(id, InstanceState.RUNNING);
             case "stop" -> standIn.instance(id, InstanceState.STOPPED);
             case "terminate" -> standIn.instance(id, InstanceState.TERMINATED);
-            case "isolate" -> standIn.isolate(id);
-            case "rejoin" -> standIn.rejoin(id);
+            case "isolate" -> standIn.isolation().begin(id);
+            case "rejoin" -> standIn.isolation().end(id);
             case "metadata" -> metadata(id, json);
             default ->
                     throw new IllegalArgumentException(
@@ -193,8 +194,8 @@ public final class ControlService {
 
     private void listener(String name, String what) {
         switch (what) {
-            case "unplug" -> standIn.unplug(name);
-            case "plug" -> standIn.plug(name);
+            case "unplug" -> standIn.listeners().named(name).unplug();
+            case "plug" -> standIn.listeners().named(name).plug();
             default ->
                     throw new IllegalArgumentException(
                             "a listener can be unplugged (unplug) and plugged in (plug), not "

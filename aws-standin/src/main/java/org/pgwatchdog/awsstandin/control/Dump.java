@@ -3,7 +3,6 @@ package org.pgwatchdog.awsstandin.control;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.util.List;
-import org.pgwatchdog.awsstandin.AwsStandIn;
 import org.pgwatchdog.awsstandin.api.CallLog;
 import org.pgwatchdog.awsstandin.world.ElasticIp;
 import org.pgwatchdog.awsstandin.world.HostedZone;
@@ -18,9 +17,9 @@ import org.pgwatchdog.awsstandin.world.World;
 final class Dump {
     private static final int WRITES_SHOWN = 50;
 
-    private final AwsStandIn standIn;
+    private final StandInState standIn;
 
-    Dump(AwsStandIn standIn) {
+    Dump(StandInState standIn) {
         this.standIn = standIn;
     }
 
