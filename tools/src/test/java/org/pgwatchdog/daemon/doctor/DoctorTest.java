@@ -34,6 +34,9 @@ import org.pgwatchdog.vip.aws.AnswerDevice;
 
 /// The doctor with the real SDK against the stand-in for AWS.
 class DoctorTest {
+    private static final FaultMatch LOOKUP_OF_THE_OTHER =
+            FaultMatch.action("imds:GetMetadata").on("02:00:00:00:00:0a/interface-id");
+
     @TempDir Path directory;
 
     static List<Spoilt> misconfigurations() {
@@ -268,33 +271,9 @@ class DoctorTest {
     @Test
     void theInterfaceThatAnswersLeaveByIsLookedAtToo() throws IOException {
         try (var node = new ExaminedNode(directory).routeTables()) {
-            String other = "eni-0000000000000000a";
-            node.aws.change(world ->
-                    world.interfaces()
-                            .put(
-                                    other,
-                                    new NetworkInterface(
-                                            other,
-                                            "subnet-00000000000000001",
-                                            "02:00:00:00:00:0a",
-                                            List.of("127.0.1.20"),
-                                            true,
-                                            Optional.of(
-                                                    new NetworkInterface.Attachment(
-                                                            "eni-attach-0a", INSTANCE, 1)),
-                                            Map.of())));
-            Path routes =
-                    Files.writeString(
-                            directory.resolve("routes"),
-                            """
-                            Iface Destination Gateway Flags RefCnt Use Metric Mask MTU Window IRTT
-                            eth0 00000000 0101007F 0003 0 0 200 00000000 0 0 0
-                            eth1 00000000 0101007F 0003 0 0 100 00000000 0 0 0
-                            eth0 0001007F 00000000 0001 0 0 0 00FFFFFF 0 0 0
-                            """);
-            Path device = Files.createDirectory(directory.resolve("eth1"));
-            Files.writeString(device.resolve("address"), "02:00:00:00:00:0a\n");
-            node.answers = new AnswerDevice(routes, directory);
+            String other = addAnsweringInterface(node);
+            // One lost answer must not hide the problem.
+            node.aws.faults().add(LOOKUP_OF_THE_OTHER, new FaultEffect.Hang(), 1);
             assertThat(node.bad(node.examine(false)))
                     .singleElement()
                     .satisfies(found -> {
@@ -305,6 +284,51 @@ class DoctorTest {
             assertThat(node.bad(node.examine(true))).isEmpty();
             assertThat(node.aws.world().interfaces().get(other).sourceDestCheck()).isFalse();
         }
+    }
+
+    @Test
+    void anInterfaceThatCouldNotBeLookedAtIsMentioned() throws IOException {
+        try (var node = new ExaminedNode(directory).routeTables()) {
+            addAnsweringInterface(node);
+            node.aws.faults().add(LOOKUP_OF_THE_OTHER, new FaultEffect.Hang());
+
+            assertThat(node.examine(false))
+                    .filteredOn(found -> found.check().equals("aws-source-dest-check"))
+                    .extracting(CheckFinding::text)
+                    .anyMatch(text -> text.startsWith("could not check whether replies leave"));
+        }
+    }
+
+    /// Gives the node a second interface, which has the default route and the source/destination check, and returns its id.
+    private String addAnsweringInterface(ExaminedNode node) throws IOException {
+        String other = "eni-0000000000000000a";
+        node.aws.change(world ->
+                world.interfaces()
+                        .put(
+                                other,
+                                new NetworkInterface(
+                                        other,
+                                        "subnet-00000000000000001",
+                                        "02:00:00:00:00:0a",
+                                        List.of("127.0.1.20"),
+                                        true,
+                                        Optional.of(
+                                                new NetworkInterface.Attachment(
+                                                        "eni-attach-0a", INSTANCE, 1)),
+                                        Map.of())));
+        Path routes =
+                Files.writeString(
+                        directory.resolve("routes"),
+                        """
+                        Iface Destination Gateway Flags RefCnt Use Metric Mask MTU Window IRTT
+                        eth0 00000000 0101007F 0003 0 0 200 00000000 0 0 0
+                        eth1 00000000 0101007F 0003 0 0 100 00000000 0 0 0
+                        eth0 0001007F 00000000 0001 0 0 0 00FFFFFF 0 0 0
+                        """);
+        Path device = Files.createDirectory(directory.resolve("eth1"));
+        Files.writeString(device.resolve("address"), "02:00:00:00:00:0a\n");
+        node.answers = new AnswerDevice(routes, directory);
+        return other;
     }
 
     @Test

@@ -156,13 +156,16 @@ final class AwsCheckContext implements AwsCalls, AutoCloseable {
         return firstAnswer;
     }
 
-    /// The interface through which this host sends its answers, if it is another one and EC2 describes it.
-    Optional<NetworkInterface> answering() {
+    /// The interface through which this host sends its answers. Empty if that is the [#knownInterface()], or a device that is no AWS
+    /// network interface.
+    Optional<ApiResult<NetworkInterface>> answering() {
         return subject.answers()
                 .mac()
-                .flatMap(mac -> metadata.interfaceId(mac, share(CheckLimits.METADATA)).answer())
-                .filter(id -> !id.equals(knownInterface().id()))
-                .flatMap(id -> new Eni(id).look(this).answer());
+                .filter(mac -> !mac.equals(here(Place::mac)))
+                .map(mac -> metadata.interfaceId(mac, share(CheckLimits.METADATA)))
+                .filter(id -> !id.failedWith(FaultKind.NOT_FOUND))
+                .filter(id -> !id.answer().equals(Optional.of(knownInterface().id())))
+                .map(found -> found.then(id -> new Eni(id).look(this)));
     }
 
     /// The AWS clients for this node's region.

@@ -3,6 +3,7 @@ package org.pgwatchdog.daemon.doctor.aws;
 import static org.pgwatchdog.daemon.doctor.aws.Findings.failure;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.util.ArrayList;
@@ -47,10 +48,22 @@ record InterfaceChecks(AwsCheckContext scene, Refusals refusals, boolean fix) {
         String remedy =
                 ", or set aws_fix_source_dest_check = on, or route responses through " + eni.id();
         scene.answering()
-                .ifPresent(other ->
-                        findings.add(
-                                judged(other, new Eni(other.id()).dropsAnswers(remedy), routes)));
+                .map(found ->
+                        found.fold(
+                                other ->
+                                        judged(
+                                                other,
+                                                new Eni(other.id()).dropsAnswers(remedy),
+                                                routes),
+                                this::unchecked))
+                .ifPresent(findings::add);
         return findings;
+    }
+
+    private CheckFinding unchecked(ApiFault fault) {
+        return skipped(
+                "could not check whether replies leave through another interface: "
+                        + refusals.of(fault).cause());
     }
 
     private CheckFinding judged(NetworkInterface eni, AwsProblem ifOn, RouteTableSettings routes) {

@@ -87,6 +87,12 @@ public final class InstanceMetadata {
             token = null;
             return attempt(path, end);
         }
+        // A service that has issued a token is reachable, so one late answer proves nothing.
+        if (first.failedWith(FaultKind.TIMED_OUT)
+                && freshToken().isPresent()
+                && end - System.nanoTime() > 0) {
+            return attempt(path, end);
+        }
         return first;
     }
 
