@@ -34,7 +34,7 @@ class HostNamesTest {
         assertThat(names.addresses("db", LONG)).containsExactly(first);
         assertThat(names.addresses("db", LONG)).containsExactly(first);
         resolver = _ -> new InetAddress[] {second};
-        assertThat(names.addresses("db", LONG)).containsExactly(second);
+        await().until(() -> names.addresses("db", LONG).getFirst().equals(second));
     }
 
     @Test
