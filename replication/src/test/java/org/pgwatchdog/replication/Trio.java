@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +48,7 @@ final class Trio implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("patience", 90));
     private static final List<Integer> ALL = List.of(0, 1, 2);
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
+    private static final Map<Integer, Path> TEMPLATES = new HashMap<>();
 
     final Set<Integer> attached = ConcurrentHashMap.newKeySet();
     final List<String> promotions = new CopyOnWriteArrayList<>();
@@ -125,9 +128,30 @@ final class Trio implements AutoCloseable {
         return found.orElseThrow();
     }
 
+    /// The result of `initdb` for this server, which all tests of this process copy. Each server has its own system identifier.
+    private Path template(int id) throws Exception {
+        synchronized (TEMPLATES) {
+            if (!TEMPLATES.containsKey(id)) {
+                Path data = Path.of(sh("mktemp -d -t pgwatchdog-template.XXXXXX"));
+                Runtime.getRuntime().addShutdownHook(new Thread(() -> removeTemplate(data)));
+                sh("initdb -D %s -A trust --no-sync >/dev/null".formatted(data));
+                TEMPLATES.put(id, data);
+            }
+            return TEMPLATES.get(id);
+        }
+    }
+
+    private static void removeTemplate(Path data) {
+        try {
+            new ProcessBuilder("rm", "-rf", data.toString()).start().onExit().join();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /// A new database, as a package makes it.
     private void create(int id, String... settings) throws Exception {
-        sh("initdb -D d%d -A trust --no-sync >/dev/null".formatted(id));
+        sh("cp -a %s d%d".formatted(template(id), id));
         Files.writeString(
                 data(id).resolve("pg_hba.conf"),
                 "local all all trust\nhost all,replication all 127.0.0.1/32 scram-sha-256\n");
