@@ -3,6 +3,7 @@ package org.pgwatchdog.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,7 +55,17 @@ final class OrphanReaperTest {
                 java.io.File.pathSeparator,
                 System.getProperty("java.class.path"),
                 System.getProperty("jdk.module.path", ""),
-                Path.of("target", "classes").toString(),
-                Path.of("target", "test-classes").toString());
+                location(OrphanReaper.class),
+                location(OrphanReaperTest.class));
+    }
+
+    private static String location(Class<?> type) {
+        return Path.of(
+                        URI.create(
+                                type.getProtectionDomain()
+                                        .getCodeSource()
+                                        .getLocation()
+                                        .toString()))
+                .toString();
     }
 }

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 /// What this module may know of.
 class PackageRulesTest {
     /// This module's classes only: looking through the whole class path takes minutes, because of the SDK.
-    private static final JavaClasses VIP = new ClassFileImporter().importPath("target/classes");
+    private static final JavaClasses VIP =
+            new ClassFileImporter().importPath(PrivateNetwork.location(VirtualIp.class));
 
     @Test
     void knowsNothingOfCoreAndWire() {

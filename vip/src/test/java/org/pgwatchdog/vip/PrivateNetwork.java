@@ -3,6 +3,7 @@ package org.pgwatchdog.vip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -110,12 +111,18 @@ final class PrivateNetwork {
         return all;
     }
 
+    /// The directory from which a class was loaded.
+    static Path location(Class<?> type) {
+        return Path.of(
+                URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()));
+    }
+
     /// The module's classes and everything the tests were started with, as a plain class path.
     private static String classPath() {
         return String.join(
                 ":",
-                Path.of("target/classes").toAbsolutePath().toString(),
-                Path.of("target/test-classes").toAbsolutePath().toString(),
+                location(VirtualIp.class).toString(),
+                location(PrivateNetwork.class).toString(),
                 System.getProperty("jdk.module.path", ""),
                 System.getProperty("java.class.path", ""));
     }
