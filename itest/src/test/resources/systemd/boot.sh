@@ -3,9 +3,10 @@
 # LOWER, this machine's or another system's, with a layer in memory on top, so that nothing it writes gets out, and all of
 # it is gone with the last process. With a directory DISK, the layer is kept there for the next boot, and the host starts its
 # enabled services.
-#   boot.sh NAME CHECKOUT LOWER [DISK]
+# The journal is written to the directory JOURNAL, so that it outlasts the host.
+#   boot.sh NAME CHECKOUT LOWER JOURNAL [DISK]
 set -eu
-name=$1 checkout=$2 lower=$3 disk=${4:-}
+name=$1 checkout=$2 lower=$3 journal=$4 disk=${5:-}
 
 mount --make-rprivate /
 layer=/mnt
@@ -22,6 +23,8 @@ mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
 for directory in run tmp; do
     mount -t tmpfs -o "mode=$([ $directory = tmp ] && echo 1777 || echo 755)" tmpfs "$root/$directory"
 done
+mkdir -p "$root/run/log/journal"
+mount --bind "$journal" "$root/run/log/journal"
 mount -t tmpfs -o mode=755 tmpfs "$root/dev"
 mkdir "$root/dev/shm" "$root/dev/pts" "$root/dev/net"
 mount -t tmpfs -o mode=1777 tmpfs "$root/dev/shm"
@@ -68,4 +71,4 @@ cd "$root"
 pivot_root . old-root
 exec chroot . /bin/sh -c 'umount -l /old-root && rmdir /old-root &&
     exec env -i container=other PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
-        /lib/systemd/systemd --unit="$0" --log-target=console --show-status=0' "$target" </dev/null
+        /lib/systemd/systemd --unit="$0" --log-target=journal --show-status=0' "$target" </dev/null

@@ -17,6 +17,7 @@ import org.pgwatchdog.itest.cluster.ClusterNode;
 import org.pgwatchdog.itest.cluster.Measurements;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Layout;
+import org.pgwatchdog.itest.net.Safety;
 
 /// Three nodes in three availability zones, the virtual IP outside the VPC, a route to it in the
 /// table of the clients' subnet: however the leader goes, packets to the virtual IP go to the next one.
@@ -56,7 +57,7 @@ class AwsRouteTableIT extends AwsScenario {
 
         takenOver("stopped in order", Set.of());
         assertThat(cluster.watch().longestOverlap())
-                .as("the successor has the address first, by agreement")
+                .as(Safety.ONE_HOLDER + ", except briefly in a handover")
                 .isLessThan(LEASE);
         leader.start();
         formerLeaderIsStandbyAgain();

@@ -17,6 +17,7 @@ import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.LocalHttp;
+import org.pgwatchdog.itest.net.Safety;
 
 /// The README's cluster with an application, to which the rows of the [ChangeCatalog] are applied one after the other.
 final class CatalogCluster implements AutoCloseable {
@@ -157,7 +158,15 @@ final class CatalogCluster implements AutoCloseable {
     }
 
     void awaitPrimary() {
-        Await.untilTrue("exactly one primary", STEP, () -> primaries().size() == 1);
+        Await.until(
+                "exactly one primary",
+                STEP,
+                () -> {
+                    List<Integer> found = primaries();
+                    return found.isEmpty()
+                            ? Optional.of("no primary")
+                            : Safety.severalPrimaries(found);
+                });
     }
 
     void awaitStreaming() {
@@ -253,7 +262,8 @@ final class CatalogCluster implements AutoCloseable {
         int primary = id(Hosts.PRIMARY);
         Set<Integer> holders = installed.network().holders();
         if (holders.size() != 1) {
-            return Optional.of("hosts with the virtual IP: " + holders);
+            return Safety.severalHolders(holders)
+                    .or(() -> Optional.of("no host has the virtual IP"));
         }
         if (holders.contains(primary)) {
             return Optional.empty();

@@ -15,6 +15,7 @@ import org.pgwatchdog.itest.cluster.Mix;
 import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.NodeView;
 import org.pgwatchdog.itest.cluster.RunningCluster;
+import org.pgwatchdog.itest.net.Safety;
 
 /// Nodes that know nothing of each other become one cluster, whoever starts first.
 @RequiresHosts
@@ -50,6 +51,6 @@ class ColdStartIT extends OwnClusterScenario {
             NodeView byHttp = node.view().orElseThrow();
             assertThat(((JavaNode) node).viewByCommand()).isEqualTo(byHttp);
         }
-        assertThat(cluster.watch().longestOverlap()).isZero();
+        assertThat(cluster.watch().longestOverlap()).as(Safety.ONE_HOLDER).isZero();
     }
 }

@@ -14,6 +14,7 @@ import org.pgwatchdog.itest.cluster.OldPgpool;
 import org.pgwatchdog.itest.database.DatabaseTrio;
 import org.pgwatchdog.itest.monitoring.Monitoring;
 import org.pgwatchdog.itest.net.Browser;
+import org.pgwatchdog.itest.net.FailureLogs;
 import org.pgwatchdog.itest.systemd.SystemdHost;
 
 /// Says loudly what this machine could not test.
@@ -62,7 +63,7 @@ class EnvironmentIT {
     @Test
     void saysWhatCouldNotBeRun() throws IOException {
         List<String> obstacles = TestEnvironment.obstacles();
-        Path notice = Path.of(System.getProperty("itest.logs", "target/itest-logs"), "NOT-RUN.txt");
+        Path notice = FailureLogs.DIRECTORY.resolve("NOT-RUN.txt");
         if (obstacles.isEmpty()) {
             Files.deleteIfExists(notice);
             return;

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The procedure of docs/existing-server.md. It begins without a cluster, so it is no [ProcedureScenario].
@@ -124,7 +125,7 @@ class ExistingServerIT {
         String orders =
                 cluster.sh(
                         1, "cd /; runuser -u postgres -- psql -XAtc 'SELECT n FROM orders' shop");
-        assertThat(orders.lines()).containsAll(acknowledged(cluster));
+        assertThat(orders.lines()).as(Safety.ROWS).containsAll(acknowledged(cluster));
     }
 
     private static void awaitDirectWrite(InstalledCluster cluster) {

@@ -17,6 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pgwatchdog.itest.CatalogCluster.Hosts;
 import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.FailureLogs;
+import org.pgwatchdog.itest.net.Safety;
 
 /// Applies each row of the [ChangeCatalog] to a healthy cluster, reads the prediction on all nodes, fails the primary, and checks
 /// that the outcome is the predicted one. The rows share a cluster, which is replaced if one of them fails.
@@ -27,8 +29,6 @@ import org.pgwatchdog.itest.net.Await;
 @ResourceLock(value = PackageIT.BUILD_LOCK, mode = ResourceAccessMode.READ)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FailoverPredictionIT {
-    private static final Path LOGS = Path.of(System.getProperty("itest.logs", "target/itest-logs"));
-
     private CatalogCluster cluster;
 
     static Stream<Change> changes() {
@@ -53,7 +53,7 @@ class FailoverPredictionIT {
         } catch (AssertionError | RuntimeException e) {
             log(change, "failed: " + e.getMessage());
             Path logs =
-                    LOGS.resolve(
+                    FailureLogs.DIRECTORY.resolve(
                             "FailoverPredictionIT-"
                                     + change
                                     + "-"
@@ -92,7 +92,7 @@ class FailoverPredictionIT {
         cluster.client().write();
         List<String> missing = cluster.client().takeMissingRows();
         if (change.lossless) {
-            assertThat(missing).as("acknowledged rows lost in the failover").isEmpty();
+            assertThat(missing).as(Safety.ROWS + " in the failover").isEmpty();
         }
     }
 
@@ -102,7 +102,7 @@ class FailoverPredictionIT {
         run(change.undo);
         cluster.awaitHealth();
         assertThat(cluster.client().takeMissingRows())
-                .as("acknowledged rows lost afterwards")
+                .as(Safety.ROWS + " after the failover")
                 .isEmpty();
     }
 

@@ -14,6 +14,7 @@ import org.pgwatchdog.itest.cluster.Measurements;
 import org.pgwatchdog.itest.cluster.Mix;
 import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.RunningCluster;
+import org.pgwatchdog.itest.net.Safety;
 
 /// Nodes come to a cluster that is already there, go, and come back.
 @Order(Turn.HALFWAY)
@@ -45,7 +46,7 @@ class JoinIT extends OwnClusterScenario {
             standby.start();
             keepsLeading(leader);
         }
-        assertThat(cluster.watch().longestOverlap()).isZero();
+        assertThat(cluster.watch().longestOverlap()).as(Safety.ONE_HOLDER).isZero();
         assertThat(cluster.probe().longestOutage()).isLessThan(HICCUP);
         Measurements.record(cluster, "standbys joined and restarted");
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.pgwatchdog.itest.net.AddressEvents;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Layout;
+import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.net.TestHosts;
 import org.pgwatchdog.itest.systemd.ShippedUnit;
 import org.pgwatchdog.itest.systemd.SystemdHost;
@@ -144,8 +145,9 @@ class KilledServiceIT {
                         came(others, killed).isPresent()
                                 ? Optional.empty()
                                 : Optional.of(journal(others.getFirst())));
-        assertThat(went(leader, killed)).isPresent();
+        assertThat(went(leader, killed)).as(Safety.ONE_HOLDER).isPresent();
         assertThat(went(leader, killed).orElseThrow())
+                .as(Safety.ONE_HOLDER)
                 .isBeforeOrEqualTo(came(others, killed).orElseThrow());
     }
 
@@ -204,6 +206,7 @@ class KilledServiceIT {
         String main = machine.property(ShippedUnit.NAME, "MainPID");
         String group = machine.property(ShippedUnit.NAME, "ControlGroup");
         String script = "main=" + main + " group=" + group + "; " + how;
+        machine.expectDaemonExit();
         LocalDateTime now = LocalDateTime.now();
         machine.run("sh", "-c", script).orThrow();
         return now;

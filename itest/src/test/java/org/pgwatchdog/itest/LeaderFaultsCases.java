@@ -13,6 +13,7 @@ import org.pgwatchdog.itest.cluster.JavaNode;
 import org.pgwatchdog.itest.cluster.Measurements;
 import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.RunningCluster;
+import org.pgwatchdog.itest.net.Safety;
 
 /// The leader goes in every way a leader can go: the VIP moves, clients follow it, and when the cause is
 /// gone the old leader is a standby again without anyone's help.
@@ -51,7 +52,9 @@ abstract class LeaderFaultsCases extends MixScenario {
         old.stopGracefully();
 
         takenOver("stopped in order", Set.of());
-        assertThat(cluster.watch().longestOverlap()).isLessThanOrEqualTo(agreedOverlap());
+        assertThat(cluster.watch().longestOverlap())
+                .as(Safety.ONE_HOLDER)
+                .isLessThanOrEqualTo(agreedOverlap());
         old.start();
         oldLeaderIsStandbyAgain();
     }
@@ -101,7 +104,7 @@ abstract class LeaderFaultsCases extends MixScenario {
 
         cluster.awaitNoVip(idsOf(others), GUARD_PATIENCE);
         takenOver("daemon killed", Set.of());
-        assertThat(cluster.watch().longestOverlap()).isZero();
+        assertThat(cluster.watch().longestOverlap()).as(Safety.ONE_HOLDER).isZero();
         old.reviveIfDead();
         oldLeaderIsStandbyAgain();
     }

@@ -18,6 +18,7 @@ import org.pgwatchdog.itest.cluster.ClusterSlot;
 import org.pgwatchdog.itest.cluster.Mix;
 import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.RunningCluster;
+import org.pgwatchdog.itest.net.Safety;
 
 /// Three nodes of ours with `watchdog_protocol = '3'`: they find each other in any order, natives of that
 /// time would become active two at a time. `LegacyDaemonTest` shows the same by day, without hosts of their own.
@@ -48,7 +49,7 @@ class LegacyClusterIT implements ClusterScenario {
 
         cluster.awaitOneCluster(plan.timings().coldStart());
         cluster.awaitClients();
-        assertThat(cluster.watch().longestOverlap()).isZero();
+        assertThat(cluster.watch().longestOverlap()).as(Safety.ONE_HOLDER).isZero();
     }
 
     @Scenario

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.Safety;
 
 /// The procedure of docs/failures.md for the last host of a cluster.
 ///
@@ -41,8 +42,11 @@ class LostMajorityIT {
                 assertThat(cluster.sql(id, "DELETE FROM written WHERE n = 0"))
                         .isEqualTo("DELETE 1");
             }
-            assertThat(cluster.sql(0, "SELECT n FROM written").lines()).containsAll(acknowledged);
+            assertThat(cluster.sql(0, "SELECT n FROM written").lines())
+                    .as(Safety.ROWS)
+                    .containsAll(acknowledged);
             assertThat(List.of(1, 2))
+                    .as(Safety.ROWS)
                     .anySatisfy(id ->
                             assertThat(cluster.sql(id, "SELECT n FROM written").lines())
                                     .containsAll(acknowledged));

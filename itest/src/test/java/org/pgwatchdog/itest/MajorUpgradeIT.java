@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
+import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The upgrade of docs/major-upgrade.md, the failover slots of docs/logical-replication.md with a real subscriber, and the return to
@@ -138,7 +139,7 @@ class MajorUpgradeIT extends ProcedureScenario {
         cluster.awaitCluster(primary);
         List<String> rows = client.acknowledged();
         Await.untilTrue(
-                "all rows on the subscriber",
+                Safety.ROWS + " on the subscriber",
                 STEP,
                 () ->
                         cluster.sh(2, SUBSCRIBER + "-c 'SELECT n FROM written'")

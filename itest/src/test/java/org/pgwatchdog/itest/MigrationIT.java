@@ -19,6 +19,7 @@ import org.pgwatchdog.itest.cluster.NativeRelease;
 import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.RunningCluster;
 import org.pgwatchdog.itest.database.PostgresServer;
+import org.pgwatchdog.itest.net.Safety;
 
 /// The migration guide (`docs/migration.md`), step by step: a native cluster becomes a Java one, node by
 /// node, standbys first, while clients work through the VIP. Its pools are of the next release ([NativeRelease]).
@@ -67,7 +68,7 @@ class MigrationIT extends OwnClusterScenario {
         cluster.awaitClients();
         Measurements.record(cluster, "the last native leader's migration");
         databases.awaitPools(cluster.nodes(), primary, kept, DatabaseCluster.ORDER);
-        assertThat(cluster.watch().longestOverlap()).isZero();
+        assertThat(cluster.watch().longestOverlap()).as(Safety.ONE_HOLDER).isZero();
         assertThat(cluster.nodes()).allMatch(node -> node.kind() == NodeKind.JAVA);
         assertThat(cluster.trio().operator().failoverLog().of("promoted")).isEmpty();
 

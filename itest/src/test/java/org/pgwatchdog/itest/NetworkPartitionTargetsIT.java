@@ -26,6 +26,7 @@ import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Layout;
 import org.pgwatchdog.itest.net.OpenPort;
+import org.pgwatchdog.itest.net.Safety;
 
 /// A node loses its way to places outside the cluster (`np_targets`: a host that answers pings, a port
 /// 443), or to the virtual IP, while its peers hear it well.
@@ -70,7 +71,7 @@ class NetworkPartitionTargetsIT implements ClusterScenario {
                 () -> leader.log().contains("answers again; this node can be the leader again"));
         assertThat(cluster.awaitOneCluster(cluster.timings().recovery())).isEqualTo(successor);
         assertThat(leader.isRunning()).isTrue();
-        assertThat(cluster.watch().longestOverlap()).isZero();
+        assertThat(cluster.watch().longestOverlap()).as(Safety.ONE_HOLDER).isZero();
     }
 
     @Tag("night")
@@ -152,7 +153,7 @@ class NetworkPartitionTargetsIT implements ClusterScenario {
     private Optional<String> servedByAnother() {
         Set<Integer> holders = cluster.hosts().holders();
         if (holders.size() != 1 || holders.contains(leader.id())) {
-            return Optional.of("the VIP is on " + holders);
+            return Safety.severalHolders(holders).or(() -> Optional.of("the VIP is on " + holders));
         }
         return cluster.queryProblem();
     }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
+import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.net.TestHosts;
 import org.pgwatchdog.itest.systemd.ManualPage;
 import org.pgwatchdog.itest.systemd.SystemdHost;
@@ -450,7 +451,7 @@ class NewClusterIT {
                         + "|100000|5000050000";
         for (SystemdHost machine : machines) {
             Await.until(
-                    "the rows " + expected + " on " + machine,
+                    Safety.ROWS + ": " + expected + " on " + machine,
                     STEP,
                     () ->
                             Optional.of(machine.runAs("postgres", "psql", "-Atc", query))

@@ -28,6 +28,7 @@ import org.pgwatchdog.itest.cluster.Mix;
 import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.RunningCluster;
 import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.Safety;
 
 /// Natives of 3.3 or 3.4 and nodes of ours find each other, come and go, check each other, and keep
 /// strangers out.
@@ -65,7 +66,7 @@ class OldNativesIT extends OwnClusterScenario {
         ClusterNode leader = cluster.awaitOneCluster(cluster.timings().join());
         cluster.awaitClients();
         assertThat(leader).isEqualTo(first);
-        assertThat(cluster.watch().longestOverlap()).isZero();
+        assertThat(cluster.watch().longestOverlap()).as(Safety.ONE_HOLDER).isZero();
 
         for (ClusterNode standby : cluster.nodesBut(leader)) {
             standby.stopGracefully();

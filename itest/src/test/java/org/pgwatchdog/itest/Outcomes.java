@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.pgwatchdog.itest.InstalledCluster.STEP;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.pgwatchdog.daemon.client.Status;
@@ -11,6 +12,7 @@ import org.pgwatchdog.itest.CatalogCluster.Hosts;
 import org.pgwatchdog.itest.Change.Step;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
+import org.pgwatchdog.itest.net.Safety;
 
 /// Assertions on what follows the failure of the primary.
 final class Outcomes {
@@ -24,8 +26,9 @@ final class Outcomes {
         return cluster -> {
             cluster.awaitPrimary();
             cluster.client().write();
-            assertThat(cluster.primaries())
-                    .as("the new primary")
+            List<Integer> primaries = cluster.primaries();
+            assertThat(primaries)
+                    .as(Safety.severalPrimaries(primaries).orElse("the new primary"))
                     .hasSize(1)
                     .isSubsetOf(cluster.ids(candidates));
         };

@@ -10,6 +10,7 @@ import org.pgwatchdog.itest.cluster.ClusterNode;
 import org.pgwatchdog.itest.cluster.Measurements;
 import org.pgwatchdog.itest.cluster.RunningCluster;
 import org.pgwatchdog.itest.net.Netns;
+import org.pgwatchdog.itest.net.Safety;
 
 /// The network falls apart and comes together again: at most one side serves, and one remains.
 abstract class PartitionCases extends MixScenario {
@@ -56,7 +57,7 @@ abstract class PartitionCases extends MixScenario {
         cluster.hosts().heal();
 
         assertThat(cluster.awaitOneCluster(plan.timings().recovery())).isEqualTo(leader);
-        assertThat(cluster.watch().longestOverlap()).isZero();
+        assertThat(cluster.watch().longestOverlap()).as(Safety.ONE_HOLDER).isZero();
     }
 
     @Scenario

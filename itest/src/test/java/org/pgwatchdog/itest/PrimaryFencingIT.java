@@ -17,6 +17,7 @@ import org.pgwatchdog.itest.database.FailoverLog;
 import org.pgwatchdog.itest.database.PostgresServer;
 import org.pgwatchdog.itest.database.WriteProbe;
 import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.Safety;
 
 /// `primary_fencing`: each host has a pool and a database. A primary that lives on while the cluster replaces it accepts no
 /// write from then on, not even from an application on its own host.
@@ -86,7 +87,7 @@ class PrimaryFencingIT extends OwnClusterScenario {
         FailoverLog log = log();
         assertThat(log.of("failover", old.id())).as(log.toString()).hasSize(1);
         assertThat(beside.lastWrite())
-                .as(log.toString())
+                .as("%s: %s", Safety.ONE_PRIMARY, log)
                 .isBefore(log.of("failover", old.id()).getFirst().at());
     }
 

@@ -99,6 +99,7 @@ class RefusalIT implements ClusterScenario {
     @Scenario
     void anIdThatIsNotConfiguredIsRefusedAtStart() {
         comes(plan.withIdentity(strangerId, 7));
+        stranger.expectExit();
 
         Await.untilTrue(
                 "end of a node with a wrong id",
@@ -112,6 +113,7 @@ class RefusalIT implements ClusterScenario {
     void aSecondNodeWithAnIdInUseDoesNoHarm() {
         assumeThat(stranger(plan).kind()).as("natives let it in").isEqualTo(NodeKind.JAVA);
         comes(plan.withIdentity(strangerId, 1));
+        stranger.expectExit();
 
         Await.untilTrue(
                 "end of a node with another node's id",

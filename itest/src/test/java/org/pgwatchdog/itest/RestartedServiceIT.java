@@ -26,6 +26,7 @@ import org.pgwatchdog.itest.net.ConnectionMeter;
 import org.pgwatchdog.itest.net.ConnectionMeter.Attempt;
 import org.pgwatchdog.itest.net.EchoPort;
 import org.pgwatchdog.itest.net.Layout;
+import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.net.TestHosts;
 import org.pgwatchdog.itest.systemd.ShippedUnit;
 import org.pgwatchdog.itest.systemd.SystemdHost;
@@ -140,6 +141,7 @@ class RestartedServiceIT {
     void whoDoesNotComeBackLosesTheAddressInTime() {
         int leader = leader().orElseThrow();
         machines.get(leader).write("/etc/pgpool2/pgwatchdog.conf", "vip_method = 'nonsense'\n");
+        machines.get(leader).expectDaemonExit();
         LocalDateTime begun = LocalDateTime.now();
 
         assertThat(restart(leader).succeeded()).isFalse();
@@ -149,12 +151,15 @@ class RestartedServiceIT {
                 TAKEOVER,
                 () -> complaint(leader().filter(id -> id != leader).isPresent(), leader));
         int next = leader().orElseThrow();
-        LocalDateTime gone = events.get(leader).first(false, begun).orElseThrow();
+        LocalDateTime gone =
+                events.get(leader)
+                        .first(false, begun)
+                        .orElseThrow(() -> new AssertionError(Safety.ONE_HOLDER));
         LocalDateTime came = events.get(next).first(true, begun).orElseThrow();
         System.out.printf(
                 "not back: gone after %d ms, elsewhere after %d ms%n",
                 Duration.between(begun, gone).toMillis(), Duration.between(begun, came).toMillis());
-        assertThat(gone).isBeforeOrEqualTo(came);
+        assertThat(gone).as(Safety.ONE_HOLDER).isBeforeOrEqualTo(came);
     }
 
     /// As configuration management does it: each restart begins as soon as the previous command has returned.
@@ -181,7 +186,7 @@ class RestartedServiceIT {
     void aStopStillHandsOver() {
         int leader = leader().orElseThrow();
         machines.get(leader).run("systemctl", "stop", ShippedUnit.NAME).orThrow();
-        assertThat(hosts.host(leader).holds(hosts.vip())).isFalse();
+        assertThat(hosts.host(leader).holds(hosts.vip())).as(Safety.ONE_HOLDER).isFalse();
         assertThat(hosts.holders()).hasSize(1);
     }
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// Types the commands of docs/tutorial.md on three hosts with systemd.
@@ -32,6 +33,7 @@ final class TutorialIT {
             awaitReady(cluster, cluster.primary());
             String queries = page.blockAfter("and read the table:");
             assertThat(cluster.type(2, environment + "\n" + queries))
+                    .as(Safety.ROWS)
                     .contains("before the failover", "after the failover");
 
             assertThat(cluster.type(1, PAGE, "loses no data, but it terminates all sessions."))

@@ -20,6 +20,7 @@ import org.pgwatchdog.itest.database.FailoverLog;
 import org.pgwatchdog.itest.database.PostgresServer;
 import org.pgwatchdog.itest.database.WriteProbe;
 import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.Safety;
 
 /// Two hosts and a witness store in S3.
 @Order(Turn.LAST)
@@ -51,7 +52,7 @@ class TwoHostsIT extends OwnClusterScenario {
         cluster.hosts().heal();
         assertThat(cluster.awaitOneCluster(cluster.timings().recovery())).isSameAs(other);
         cluster.witness().orElseThrow().awaitRest();
-        assertThat(cluster.watch().longestOverlap()).isZero();
+        assertThat(cluster.watch().longestOverlap()).as(Safety.ONE_HOLDER).isZero();
         assertThat(other.replayed()).isInstanceOf(Replay.Same.class);
     }
 

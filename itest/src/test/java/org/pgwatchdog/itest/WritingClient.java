@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
+import org.pgwatchdog.itest.net.Safety;
 
 /// An application that inserts numbered rows into the table `written` through the virtual IP of an [InstalledCluster], each
 /// on a new connection, and remembers which ones were acknowledged.
@@ -91,7 +92,9 @@ final class WritingClient implements AutoCloseable {
         int primary = cluster.primary();
         cluster.awaitCluster(primary);
         List<String> expected = acknowledged();
-        assertThat(cluster.sql(primary, "SELECT n FROM written").lines()).containsAll(expected);
+        assertThat(cluster.sql(primary, "SELECT n FROM written").lines())
+                .as(Safety.ROWS)
+                .containsAll(expected);
         cluster.awaitCleanDoctor();
     }
 

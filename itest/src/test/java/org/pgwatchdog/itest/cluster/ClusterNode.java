@@ -100,6 +100,13 @@ public interface ClusterNode {
         return host().holds(vip());
     }
 
+    /// Announces that the watchdog that was launched last may exit by itself.
+    default void expectExit() {}
+
+    /// Reports an incident to the host if pgwatchdog has exited although the test did not ask for it. A built-in watchdog is not
+    /// checked.
+    default void checkExit() {}
+
     /// Does what an init system would: starts again what should run but does not.
     default void reviveIfDead() {
         if (!isRunning()) {

@@ -8,6 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.itest.net.FailureLogs;
 
 /// The place of at most one running cluster, kept from one scenario to the next.
 ///
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// is a finding, not an inconvenience.
 public final class ClusterSlot implements AutoCloseable {
 
-    private static final Path LOGS = Path.of(System.getProperty("itest.logs", "target/itest-logs"));
     private static final int TAIL_LINES = 25;
 
     /// Who wins an election is a matter of priority, and of who notices first.
@@ -78,7 +78,8 @@ public final class ClusterSlot implements AutoCloseable {
         if (broken == null) {
             return;
         }
-        Path directory = LOGS.resolve(scenario.replaceAll("[^A-Za-z0-9._-]+", "_"));
+        Path directory =
+                FailureLogs.DIRECTORY.resolve(scenario.replaceAll("[^A-Za-z0-9._-]+", "_"));
         try {
             Files.createDirectories(directory);
             StringBuilder summary = new StringBuilder(describe(broken));
@@ -109,11 +110,10 @@ public final class ClusterSlot implements AutoCloseable {
 
     @Override
     public void close() {
-        if (cluster != null) {
-            cluster.close();
+        try (RunningCluster _ = cluster) {
             cluster = null;
+            spoilt = false;
         }
-        spoilt = false;
     }
 
     private static String describe(RunningCluster broken) {

@@ -19,8 +19,10 @@ import org.pgwatchdog.daemon.loop.FlightFile;
 import org.pgwatchdog.daemon.loop.Replay;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
+import org.pgwatchdog.itest.net.FailureLogs;
 import org.pgwatchdog.itest.net.LocalHttp;
 import org.pgwatchdog.itest.net.Netns;
+import org.pgwatchdog.itest.net.Safety;
 
 /// A node that is our daemon beside a Pgpool-II whose own watchdog is off.
 ///
@@ -28,6 +30,9 @@ import org.pgwatchdog.itest.net.Netns;
 public final class JavaNode implements ClusterNode {
 
     private static final int HTTP_PORT = 9900;
+
+    /// The exit status after SIGKILL.
+    private static final int KILLED = 128 + 9;
 
     /// Nobody's credentials but the instance's own.
     private static final Map<String, String> ENVIRONMENT =
@@ -51,6 +56,8 @@ public final class JavaNode implements ClusterNode {
     private final String vip;
     private final Path log;
     private @Nullable Process daemon;
+    private boolean exitExpected;
+    private int killsAtLaunch;
     private long logStart;
     private Duration clockAhead = Duration.ZERO;
 
@@ -203,6 +210,9 @@ public final class JavaNode implements ClusterNode {
 
     @Override
     public void launch() {
+        checkExit();
+        exitExpected = false;
+        killsAtLaunch = host.kills();
         if (!pgpool.isRunning()) {
             pgpool.start();
         }
@@ -223,11 +233,23 @@ public final class JavaNode implements ClusterNode {
         return daemon != null && daemon.isAlive();
     }
 
-    /// The exit status of a daemon that has ended by itself.
-    public Optional<Integer> exitStatus() {
-        return daemon == null || daemon.isAlive()
-                ? Optional.empty()
-                : Optional.of(daemon.exitValue());
+    @Override
+    public void expectExit() {
+        exitExpected = true;
+    }
+
+    @Override
+    public void checkExit() {
+        if (daemon == null || daemon.isAlive() || exitExpected) {
+            return;
+        }
+        exitExpected = true;
+        if (daemon.exitValue() != KILLED || host.kills() == killsAtLaunch) {
+            Path kept = FailureLogs.keep(host.name() + "_" + daemon.pid() + ".log", log());
+            host.reportIncident(
+                    "%s, but %s has exited with %d; see %s"
+                            .formatted(Safety.DAEMON_RUNS, this, daemon.exitValue(), kept));
+        }
     }
 
     @Override
@@ -250,6 +272,7 @@ public final class JavaNode implements ClusterNode {
     /// Stops the daemon in order and leaves pgpool running.
     public void stopDaemon() {
         if (daemon != null && daemon.isAlive()) {
+            expectExit();
             Process stopping = daemon;
             stopping.destroy();
             Await.untilTrue("stop of " + this, STOP_PATIENCE, () -> !stopping.isAlive());
@@ -258,6 +281,8 @@ public final class JavaNode implements ClusterNode {
 
     /// Kills the daemon alone: what it started to guard the address, and pgpool, live on.
     public void killDaemon() {
+        checkExit();
+        expectExit();
         if (daemon != null) {
             daemon.destroyForcibly();
             Process dying = daemon;

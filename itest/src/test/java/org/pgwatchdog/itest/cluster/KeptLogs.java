@@ -7,11 +7,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.List;
+import org.pgwatchdog.itest.net.FailureLogs;
 
 /// Keeps the logs of clusters in which nothing failed, when the property `itest.keep` is `true`.
 final class KeptLogs {
-    private static final Path LOGS = Path.of(System.getProperty("itest.logs", "target/itest-logs"));
-
     private KeptLogs() {}
 
     static void keepIfWanted(String cluster, List<Path> logs) {
@@ -19,7 +18,7 @@ final class KeptLogs {
             return;
         }
         String stamp = Instant.now().toString().replace(':', '-');
-        Path directory = LOGS.resolve("kept-" + cluster + "-" + stamp);
+        Path directory = FailureLogs.DIRECTORY.resolve("kept-" + cluster + "-" + stamp);
         try {
             Files.createDirectories(directory);
             for (Path log : logs) {

@@ -15,6 +15,7 @@ import org.pgwatchdog.itest.database.DatabaseTrio;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Layout;
+import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.net.TestHosts;
 import org.pgwatchdog.itest.net.VipProbe;
 import org.pgwatchdog.itest.net.VipWatch;
@@ -34,6 +35,7 @@ public final class RunningCluster implements AutoCloseable {
     private final Optional<WitnessBucket> witness;
     private final Database database;
     private final List<ClusterNode> nodes = new ArrayList<>();
+    private final List<ClusterNode> rivals = new ArrayList<>();
     private final VipProbe probe;
     private final VipWatch watch;
 
@@ -72,6 +74,7 @@ public final class RunningCluster implements AutoCloseable {
 
     /// Ends the node and configures it anew, as another plan for the same hosts says.
     public ClusterNode reconfigure(int id, ClusterPlan changed) {
+        nodes.get(id).checkExit();
         nodes.get(id).losePower();
         nodes.set(id, configure(changed, id));
         return nodes.get(id);
@@ -87,7 +90,9 @@ public final class RunningCluster implements AutoCloseable {
                         .with("hostname0", address)
                         .with("heartbeat_hostname0", address)
                         .with("wd_authkey", "'of another cluster'");
-        return new JavaNode(alone, 0, hosts.host(host), files.directory("rival"));
+        JavaNode rival = new JavaNode(alone, 0, hosts.host(host), files.directory("rival"));
+        rivals.add(rival);
+        return rival;
     }
 
     private ClusterNode configure(ClusterPlan wanted, int id) {
@@ -283,7 +288,8 @@ public final class RunningCluster implements AutoCloseable {
                     return holders.size() == 1
                                     && watch.sinceChange().compareTo(timings().reaction()) > 0
                             ? queryProblem()
-                            : Optional.of("the VIP is on " + holders);
+                            : Safety.severalHolders(holders)
+                                    .or(() -> Optional.of("the VIP is on " + holders));
                 });
     }
 
@@ -330,6 +336,12 @@ public final class RunningCluster implements AutoCloseable {
     /// Why the nodes are not one healthy cluster; empty if they are. Fails if a node has ended. Whether
     /// the excused hosts have the VIP does not matter.
     public Optional<String> problemOf(List<ClusterNode> members, Set<Integer> excused) {
+        Set<Integer> holders = hosts.holders();
+        holders.removeAll(excused);
+        return Safety.severalHolders(holders).or(() -> disagreementOf(members, holders));
+    }
+
+    private Optional<String> disagreementOf(List<ClusterNode> members, Set<Integer> holders) {
         Set<Integer> leaders = new TreeSet<>();
         for (ClusterNode node : members) {
             if (!node.isRunning()) {
@@ -360,8 +372,6 @@ public final class RunningCluster implements AutoCloseable {
                 return Optional.of(node + ": " + doubt.get());
             }
         }
-        Set<Integer> holders = hosts.holders();
-        holders.removeAll(excused);
         return leaders.size() == 1 && holders.equals(leaders)
                 ? Optional.empty()
                 : Optional.of("leaders " + leaders + ", the VIP is on " + holders);
@@ -382,6 +392,8 @@ public final class RunningCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        nodes.forEach(ClusterNode::checkExit);
+        rivals.forEach(ClusterNode::checkExit);
         probe.close();
         watch.close();
         vpc.ifPresent(StandInVpc::close);

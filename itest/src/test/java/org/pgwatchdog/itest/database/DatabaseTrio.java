@@ -15,6 +15,7 @@ import java.util.function.IntFunction;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Netns;
+import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.net.WorkingDirectory;
 
 /// A primary and two streaming standbys, each on its own host, and the operator's scripts for them.
@@ -120,7 +121,7 @@ public final class DatabaseTrio implements Database {
         List<PostgresServer> primaries =
                 servers.stream().filter(PostgresServer::isPrimary).toList();
         if (primaries.size() != 1) {
-            throw new AssertionError("not one primary but " + primaries);
+            throw new AssertionError(Safety.severalPrimaries(primaries).orElse("no primary"));
         }
         return primaries.getFirst();
     }

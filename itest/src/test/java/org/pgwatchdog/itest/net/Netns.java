@@ -12,6 +12,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /// One host: a network namespace with the interface `eth0` and whatever processes run in it.
 ///
@@ -24,17 +26,20 @@ public final class Netns implements AutoCloseable {
     private final String name;
     private final String address;
     private final NetnsThread thread;
+    private final Consumer<String> incidents;
+    private final AtomicInteger kills = new AtomicInteger();
 
-    private Netns(String name, String address) {
+    private Netns(String name, String address, Consumer<String> incidents) {
+        this.incidents = incidents;
         this.name = name;
         this.address = address;
         this.thread = new NetnsThread(name);
     }
 
-    static Netns create(String name, String address) {
+    static Netns create(String name, String address, Consumer<String> incidents) {
         Command.mustRun("ip", "netns", "add", name);
         Command.mustRun("ip", "-n", name, "link", "set", "lo", "up");
-        return new Netns(name, address);
+        return new Netns(name, address, incidents);
     }
 
     public String name() {
@@ -186,8 +191,19 @@ public final class Netns implements AutoCloseable {
         pids().forEach(pid -> Syscalls.kill(pid, Syscalls.SIGCONT));
     }
 
+    /// Makes the test fail with this message when it closes the host's network.
+    public void reportIncident(String message) {
+        incidents.accept(message);
+    }
+
+    /// How often [#killAll] has been called.
+    public int kills() {
+        return kills.get();
+    }
+
     /// Ends every process of this host at once, and waits until none is left.
     public void killAll() {
+        kills.incrementAndGet();
         Await.until(
                 "end of the processes of " + name,
                 Command.PATIENCE,

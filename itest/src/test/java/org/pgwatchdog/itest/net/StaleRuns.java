@@ -40,7 +40,8 @@ final class StaleRuns {
                 ControlGroup.remove(group);
             }
         }
-        for (Path parent : List.of(WorkingDirectory.ROOT, ETC_OF_NAMESPACES)) {
+        for (Path parent :
+                List.of(WorkingDirectory.ROOT, WorkingDirectory.SHARED_MEMORY, ETC_OF_NAMESPACES)) {
             for (Path directory : directoriesIn(parent)) {
                 if (isStale(directory.getFileName().toString())) {
                     deleteTree(directory);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -36,6 +37,7 @@ public final class TestHosts implements AutoCloseable {
     private final Netns client;
     private final List<Netns> databases = new ArrayList<>();
     private final Map<Netns, String> ports = new LinkedHashMap<>();
+    private final List<String> incidents = new CopyOnWriteArrayList<>();
 
     private TestHosts(Layout layout, int count, int databaseCount) {
         this.layout = layout;
@@ -47,7 +49,7 @@ public final class TestHosts implements AutoCloseable {
                                         ThreadLocalRandom.current().nextInt(36 * 36 * 36, 1 << 20),
                                         36));
         OPEN.add(this);
-        Netns middle = Netns.create(prefix + "-sw", "");
+        Netns middle = Netns.create(prefix + "-sw", "", incidents::add);
         fabric = layout == Layout.SWITCH ? new Switch(middle) : new Router(middle);
         client = plugIn("cl", layout.clientAddress());
         for (int i = 0; i < databaseCount; i++) {
@@ -223,6 +225,7 @@ public final class TestHosts implements AutoCloseable {
         }
     }
 
+    /// @throws AssertionError if a host has reported an incident ([Netns#reportIncident])
     @Override
     public void close() {
         if (!OPEN.remove(this)) {
@@ -238,13 +241,16 @@ public final class TestHosts implements AutoCloseable {
                 failure = e;
             }
         }
+        if (!incidents.isEmpty()) {
+            throw new AssertionError(String.join("\n", incidents), failure);
+        }
         if (failure != null) {
             throw failure;
         }
     }
 
     private Netns plugIn(String role, String address) {
-        Netns host = Netns.create(prefix + "-" + role, address);
+        Netns host = Netns.create(prefix + "-" + role, address, incidents::add);
         String port = "p-" + role;
         ports.put(host, port);
         fabric.plugIn(host, port);
@@ -265,7 +271,7 @@ public final class TestHosts implements AutoCloseable {
         for (TestHosts hosts : List.copyOf(OPEN)) {
             try {
                 hosts.close();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | AssertionError e) {
                 System.err.println("itest: " + e.getMessage());
             }
         }

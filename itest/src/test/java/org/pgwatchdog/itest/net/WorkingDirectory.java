@@ -14,6 +14,8 @@ public final class WorkingDirectory implements AutoCloseable {
 
     static final Path ROOT = Path.of(System.getProperty("java.io.tmpdir"));
 
+    static final Path SHARED_MEMORY = Path.of("/dev/shm");
+
     private final Path path;
 
     private WorkingDirectory(Path path) {
@@ -22,8 +24,17 @@ public final class WorkingDirectory implements AutoCloseable {
 
     /// Makes the directory that belongs to a network.
     public static WorkingDirectory of(TestHosts hosts) {
+        return create(ROOT.resolve(hosts.prefix()));
+    }
+
+    /// Makes a directory in `/dev/shm`. Its name must begin with that of a host, so that [StaleRuns] recognizes it.
+    public static WorkingDirectory inSharedMemory(String name) {
+        return create(SHARED_MEMORY.resolve(name));
+    }
+
+    private static WorkingDirectory create(Path path) {
         try {
-            Path path = Files.createDirectory(ROOT.resolve(hosts.prefix()));
+            Files.createDirectory(path);
             Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
             return new WorkingDirectory(path);
         } catch (IOException e) {
@@ -31,7 +42,7 @@ public final class WorkingDirectory implements AutoCloseable {
         }
     }
 
-    /// The same on a tmpfs, so that the load on this machine's disk does not delay the cluster.
+    /// Makes the directory of a network on a tmpfs, so that the load on this machine's disk does not delay the cluster.
     public static WorkingDirectory inMemory(TestHosts hosts) {
         WorkingDirectory directory = of(hosts);
         Command.mustRun(

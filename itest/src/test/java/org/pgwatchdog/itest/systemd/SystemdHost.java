@@ -10,10 +10,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.ControlGroup;
+import org.pgwatchdog.itest.net.FailureLogs;
 import org.pgwatchdog.itest.net.Netns;
+import org.pgwatchdog.itest.net.Safety;
+import org.pgwatchdog.itest.systemd.BootJournal.Exit;
 
 /// A host that this machine's own systemd runs, as process 1 of namespaces of its own.
 ///
@@ -43,6 +47,9 @@ public final class SystemdHost implements AutoCloseable {
     private final Path root;
     private final Optional<Path> disk;
     private final ControlGroup group;
+    private final BootJournal journal;
+    private final ExitRequests requests = new ExitRequests();
+    private final AtomicBoolean closed = new AtomicBoolean();
     private final StringBuffer log = new StringBuffer();
     private final Process namespaces;
     private final long systemd;
@@ -52,17 +59,19 @@ public final class SystemdHost implements AutoCloseable {
         this.root = root;
         this.disk = disk;
         this.group = ControlGroup.of(host);
+        this.journal = new BootJournal(host);
         try {
             this.namespaces = startNamespaces();
             this.systemd = awaitBoot();
         } catch (IOException e) {
             group.close();
+            journal.close();
             throw new UncheckedIOException(e);
         } catch (AssertionError | RuntimeException e) {
             group.close();
+            journal.close();
             throw e;
         }
-        run("systemctl", "log-target", "journal").orThrow();
     }
 
     /// Starts systemd on a host on which nothing else needs to run, and returns when it is up.
@@ -94,12 +103,12 @@ public final class SystemdHost implements AutoCloseable {
 
     /// Runs a command on the host as root, outside every unit, and returns however it ended.
     public Command run(String... words) {
-        return Command.run(Command.PATIENCE, inHere(List.of(words)));
+        return run(Command.PATIENCE, words);
     }
 
     /// The same for a command that may take longer.
     public Command run(Duration limit, String... words) {
-        return Command.run(limit, inHere(List.of(words)));
+        return requests.during(List.of(words), () -> Command.run(limit, inHere(List.of(words))));
     }
 
     /// Runs a command on the host as one of its users.
@@ -154,8 +163,12 @@ public final class SystemdHost implements AutoCloseable {
         return group.cpuTime();
     }
 
-    /// Suspends or resumes all processes of the host, which get no signal.
+    /// Suspends or resumes all processes of the host, which get no signal. When they resume, systemd may restart pgwatchdog,
+    /// because it has exceeded `WatchdogSec`.
     public void setFrozen(boolean frozen) {
+        if (frozen) {
+            expectDaemonExit();
+        }
         group.setFrozen(frozen);
     }
 
@@ -164,16 +177,46 @@ public final class SystemdHost implements AutoCloseable {
         if (!namespaces.isAlive()) {
             throw new IllegalStateException(this + " is not running");
         }
+        requests.beginShutdown();
         // The command itself can be killed by the shutdown.
         run("systemctl", "poweroff");
         Await.untilTrue("shutdown of " + this, limit, () -> !namespaces.isAlive());
     }
 
+    /// Announces that pgwatchdog will exit once without a stop job, because the test kills it or keeps it from starting.
+    public void expectDaemonExit() {
+        requests.expectExit();
+    }
+
+    /// A file of the running host, as this machine sees it.
+    public Path path(String onHost) {
+        return Path.of("/proc", String.valueOf(systemd), "root", onHost);
+    }
+
     /// Ends everything at once, as if the power went. Addresses stay where they are.
+    ///
+    /// If pgwatchdog has exited although the test did not ask for it, the journal is kept and the test fails when it closes the
+    /// network.
     @Override
     public void close() {
-        namespaces.destroyForcibly();
-        group.close();
+        if (closed.getAndSet(true)) {
+            return;
+        }
+        try (journal) {
+            List<Exit> exits;
+            try {
+                // Read first, because systemd may log the daemon's death before it is killed
+                // itself.
+                exits = requests.unrequested(journal.exitsOf(ShippedUnit.NAME));
+            } finally {
+                namespaces.destroyForcibly();
+                group.close();
+            }
+            if (!exits.isEmpty()) {
+                Path kept = FailureLogs.keep(journal.name() + ".log", journal.text());
+                host.reportIncident(Safety.DAEMON_RUNS + ", but found " + exits + "; see " + kept);
+            }
+        }
     }
 
     @Override
@@ -207,6 +250,7 @@ public final class SystemdHost implements AutoCloseable {
                         host.name(),
                         checkout.toString(),
                         root.toString(),
+                        journal.directory().toString(),
                         disk.map(Path::toString).orElse(""));
         List<String> words = group.inHere(host.inHere(Command.joined(unshare, boot)));
         Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
@@ -223,7 +267,7 @@ public final class SystemdHost implements AutoCloseable {
                 BOOT_PATIENCE,
                 () -> {
                     if (!namespaces.isAlive()) {
-                        throw new AssertionError(this + " did not start:\n" + log);
+                        throw new AssertionError(this + " did not start:\n" + log + journal.text());
                     }
                     return namespaces
                                     .children()
