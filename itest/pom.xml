@@ -14,8 +14,8 @@
   <properties>
     <!-- How often a failed test is tried again. -->
     <itest.repeats>1</itest.repeats>
-    <!-- Clusters that run side by side. They mostly wait, so more than cores is fine. -->
-    <itest.parallel>5</itest.parallel>
+    <!-- Whether clusters keep their files on a tmpfs. -->
+    <itest.memory>true</itest.memory>
     <itest.excluded>soak,night</itest.excluded>
     <itest.included></itest.included>
   </properties>
@@ -60,8 +60,7 @@
                A test that passes only when repeated is reported as a flake, with its logs kept. -->
           <rerunFailingTestsCount>${itest.repeats}</rerunFailingTestsCount>
           <systemPropertyVariables>
-            <junit.jupiter.execution.parallel.config.fixed.parallelism>${itest.parallel}</junit.jupiter.execution.parallel.config.fixed.parallelism>
-            <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${itest.parallel}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
+            <itest.memory>${itest.memory}</itest.memory>
             <itest.repository>${settings.localRepository}</itest.repository>
             <itest.logs>${project.build.directory}/itest-logs</itest.logs>
           </systemPropertyVariables>

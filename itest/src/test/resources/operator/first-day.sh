@@ -82,7 +82,7 @@ pool() {
 }
 
 watchdog() {
-    DEBIAN_FRONTEND=noninteractive apt-get install -q -y "$(ls -t /checkout/itest/target/debian/packages/pgwatchdog_*.deb | head -n 1)"
+    DEBIAN_FRONTEND=noninteractive apt-get install -q -y "$(ls -t /checkout/itest/target/packages/pgwatchdog_*.deb | head -n 1)"
     pgwatchdog setup --edit-pgpool
     systemctl enable pgwatchdog
     systemctl restart pgpool2 pgwatchdog

@@ -60,6 +60,8 @@ if [ -n "$first_boot" ]; then
     rm -f "$root/usr/sbin/policy-rc.d"
     # The index of manual pages would be made anew at each installation.
     rm -f "$root/var/lib/man-db/auto-update"
+    # The hosts reach no package archive, and apt would read these lists at each installation.
+    rm -rf "$root"/var/lib/apt/lists/*
     : >"$root/etc/fstab"
     rm -f "$root/etc/machine-id"
     tr -d - </proc/sys/kernel/random/uuid >"$root/etc/machine-id"

@@ -19,7 +19,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIf;
@@ -44,11 +43,11 @@ import org.pgwatchdog.itest.net.Layout;
 /// cluster raises no alarm, and each trouble its own. What can fail at the same time does, because an alarm takes its
 /// time.
 @Tag("night")
-@Order(Turn.SECOND_DATABASES)
 @RequiresHosts
 @DisabledIf(
         value = "lacksMonitoring",
         disabledReason = "NOT RUN: no Prometheus, Alertmanager or faketime, see itest/packages")
+@Turn(databases = true, minutes = 5)
 class AlarmDrillsIT extends OwnClusterScenario {
     /// The 30 s of docs/monitoring.md, and what a machine adds that runs other tests.
     private static final Duration LIMIT = Duration.ofSeconds(30 + 15);
@@ -92,7 +91,6 @@ class AlarmDrillsIT extends OwnClusterScenario {
     @BeforeEach
     void start() {
         label = "alarms";
-        Turn.takeDatabases();
         cluster = slot.fresh(plan);
         cluster.startAll();
         cluster.awaitOneCluster(cluster.timings().coldStart());
@@ -105,7 +103,6 @@ class AlarmDrillsIT extends OwnClusterScenario {
 
     @AfterEach
     void stop() {
-        Turn.giveDatabasesBack();
         if (monitoring != null) {
             monitoring.close();
         }

@@ -21,6 +21,7 @@ import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.RunningCluster;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Layout;
+import org.pgwatchdog.itest.net.Safety;
 
 /// The examples of Pgpool-II's documentation for AWS, with their lines as they stand: natives and ours share them in
 /// one cluster and take over from each other.
@@ -148,7 +149,7 @@ class AwsExampleIT extends OwnClusterScenario {
         Await.until("the route", SCRIPT, () -> leadsElsewhere(leader));
         cluster.awaitClients();
         assertThat(cluster.served(leader.vip())).contains(leader.id());
-        assertThat(cluster.hosts().holders()).isEqualTo(Set.of(leader.id()));
+        assertThat(cluster.hosts().holders()).as(Safety.ONE_HOLDER).isEqualTo(Set.of(leader.id()));
         return leader;
     }
 

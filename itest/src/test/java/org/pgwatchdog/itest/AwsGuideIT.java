@@ -12,14 +12,12 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.pgwatchdog.awsstandin.AwsStandIn;
 import org.pgwatchdog.itest.aws.AwsIds;
 import org.pgwatchdog.itest.aws.StandInVpc;
+import org.pgwatchdog.itest.cluster.BuiltPackages;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Layout;
@@ -30,9 +28,8 @@ import org.pgwatchdog.itest.systemd.OperatorHosts;
 
 /// The set-up of `docs/aws.md`, typed word for word on three new Debian hosts in the stand-in for AWS. Only the ids are
 /// filled in, and the endpoints added.
-@Tag("night")
 @RequiresSystemd
-@ResourceLock(PackageIT.BUILD_LOCK)
+@Turn(databases = true, minutes = 4)
 class AwsGuideIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final List<Integer> ALL = List.of(0, 1, 2);
@@ -64,11 +61,6 @@ class AwsGuideIT {
     @TempDir Path desk;
     private OperatorHosts hosts;
     private StandInVpc vpc;
-
-    @BeforeAll
-    static void build() throws IOException {
-        DebianRelease.build("deb");
-    }
 
     @AfterEach
     void close() {
@@ -140,7 +132,7 @@ class AwsGuideIT {
         for (int host : ALL) {
             hosts.machine(host)
                     .write("/etc/resolv.conf", "nameserver " + TestHosts.SERVICES + "\n");
-            hosts.shell(host, "cd " + DebianRelease.PACKAGES + "\n" + install.getFirst());
+            hosts.shell(host, "cd " + BuiltPackages.ON_HOSTS + "\n" + install.getFirst());
             hosts.shell(host, install.get(1) + "\ncp " + CONF + " /root/after-setup");
         }
     }

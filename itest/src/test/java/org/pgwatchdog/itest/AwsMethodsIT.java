@@ -17,6 +17,7 @@ import org.pgwatchdog.itest.cluster.Measurements;
 import org.pgwatchdog.itest.cluster.NodeEvent;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Layout;
+import org.pgwatchdog.itest.net.Safety;
 
 /// Several methods together, as clients of several kinds need them: the virtual IP in all tables of the
 /// VPC that have it, an Elastic IP for clients elsewhere, and a name. They follow the leader, what
@@ -150,7 +151,7 @@ class AwsMethodsIT extends AwsScenario {
         long before = lastEvent();
         Await.until("unchecked", NOTICE, () -> missing(before, "VIP_UNCHECKED", 3));
         assertThat(cluster.leader()).isEqualTo(leader);
-        assertThat(cluster.hosts().holders()).containsExactly(leader.id());
+        assertThat(cluster.hosts().holders()).as(Safety.ONE_HOLDER).containsExactly(leader.id());
         clientsReach(leader);
         assertThat(since(before, "VIP_UNCHECKED"))
                 .allMatch(event -> event.level().equals("WARN") && event.text().startsWith("[10"));

@@ -24,6 +24,7 @@ import org.pgwatchdog.itest.net.Safety;
 ///
 /// Another table has no such route at first; the first leader creates it.
 @RequiresHosts
+@Tag("basic")
 class AwsRouteTableIT extends AwsScenario {
 
     private String fault = "";

@@ -3,7 +3,6 @@ package org.pgwatchdog.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.aws.AwsIds;
 import org.pgwatchdog.itest.aws.StandInVpc;
@@ -14,10 +13,10 @@ import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.RunningCluster;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Layout;
+import org.pgwatchdog.itest.net.Safety;
 
 /// What the scripts of other cluster software do with an address that route tables lead to, by our single
 /// commands (`docs/aws-commands.md`): start it on a host, look at it, stop it, start it on the next. No daemon runs.
-@Tag("night")
 @RequiresHosts
 class AwsStepsIT extends OwnClusterScenario {
 
@@ -79,7 +78,7 @@ class AwsStepsIT extends OwnClusterScenario {
 
     /// The address is on that host alone, all tables that had the route lead there, and its pool answers.
     private void clientsReachOnly(ClusterNode node) {
-        assertThat(cluster.hosts().holders()).containsExactly(node.id());
+        assertThat(cluster.hosts().holders()).as(Safety.ONE_HOLDER).containsExactly(node.id());
         assertThat(cluster.vpc().leadsTo(AwsIds.CLIENT_TABLE)).contains(node.id());
         assertThat(cluster.vpc().leadsTo(AwsIds.SPARE_TABLE)).contains(node.id());
         cluster.awaitClients();

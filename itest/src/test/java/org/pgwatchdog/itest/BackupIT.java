@@ -6,13 +6,12 @@ import static org.pgwatchdog.itest.InstalledCluster.STEP;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The procedures of docs/backup.md, with pgBackRest.
-@Tag("night")
+@Turn(databases = true, minutes = 5)
 class BackupIT extends ProcedureScenario {
     private static final String PAGE = "backup.md";
     private static final String PGBACKREST = "/usr/bin/pgbackrest";

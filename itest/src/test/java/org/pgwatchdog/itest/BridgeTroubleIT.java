@@ -9,7 +9,6 @@ import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,7 +21,6 @@ import org.pgwatchdog.itest.net.Command;
 
 /// What stands between our daemon and its pool breaks: the log says so once, no event is lost, the
 /// cluster goes on.
-@Order(Turn.FIRST)
 @RequiresHosts
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("org.pgwatchdog.itest.DatabaseVariant#withJava")

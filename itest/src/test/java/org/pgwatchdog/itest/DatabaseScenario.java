@@ -40,6 +40,7 @@ import org.pgwatchdog.itest.net.Command;
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(providers = OneByOne.class)
 @ExtendWith(SharedClusters.class)
+@Turn(databases = true)
 class DatabaseScenario implements ClusterScenario {
 
     static final Set<Integer> ALL = DatabaseCluster.ALL;
@@ -56,7 +57,6 @@ class DatabaseScenario implements ClusterScenario {
     DatabaseCluster databases;
     DatabaseTrio trio;
     private @Nullable ClusterSlot slot;
-    private boolean hasTurn;
     private int logged;
 
     /// The cluster this class wants.
@@ -66,10 +66,6 @@ class DatabaseScenario implements ClusterScenario {
 
     @BeforeEach
     void startHealthy() {
-        if (!hasTurn) {
-            Turn.takeDatabases();
-            hasTurn = true;
-        }
         if (slot == null) {
             slot = SharedClusters.take(plan());
         }
@@ -257,10 +253,6 @@ class DatabaseScenario implements ClusterScenario {
             }
         } finally {
             slot = null;
-            if (hasTurn) {
-                hasTurn = false;
-                Turn.giveDatabasesBack();
-            }
         }
     }
 

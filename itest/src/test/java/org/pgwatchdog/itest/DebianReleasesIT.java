@@ -3,20 +3,16 @@ package org.pgwatchdog.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.OperatorHosts;
 import org.pgwatchdog.itest.systemd.SystemdHost;
 
 /// An operator's first day on other releases of Debian than this machine's, with the Pgpool-II, PostgreSQL and systemd of
 /// each: three hosts with native watchdogs, then with ours. Then a standby's host dies, the primary, and all databases.
-@Tag("night")
 @RequiresSystemd
-@ResourceLock(PackageIT.BUILD_LOCK)
+@Turn(databases = true, minutes = 4)
 class DebianReleasesIT {
     private static final String SCRIPT = "first-day.sh";
 
@@ -26,15 +22,18 @@ class DebianReleasesIT {
     /// Long enough for a wrong order to reach all pools.
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
-    @BeforeAll
-    static void build() throws Exception {
-        DebianRelease.build();
+    @Test
+    void theNewestRelease() throws Exception {
+        installAndSurviveTheDatabases(DebianRelease.TRIXIE);
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"BULLSEYE", "TRIXIE"})
-    void installedByTheManualTheClusterSurvivesItsDatabases(DebianRelease release)
-            throws Exception {
+    @Tag("night")
+    @Test
+    void theOldestRelease() throws Exception {
+        installAndSurviveTheDatabases(DebianRelease.BULLSEYE);
+    }
+
+    private static void installAndSurviveTheDatabases(DebianRelease release) throws Exception {
         try (var hosts = OperatorHosts.boot(release)) {
             hosts.typeOnAll(SCRIPT, "database", "pool", "watchdog");
             hosts.awaitWrites(2);

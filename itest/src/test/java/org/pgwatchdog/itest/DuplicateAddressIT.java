@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.cluster.ClusterNode;
 import org.pgwatchdog.itest.cluster.ClusterPlan;
@@ -14,10 +13,10 @@ import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.RunningCluster;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Netns;
+import org.pgwatchdog.itest.net.Safety;
 
 /// A machine outside the cluster has the virtual IP, too.
 @RequiresHosts
-@Tag("night")
 class DuplicateAddressIT extends OwnClusterScenario {
     private static final String WARNING = "another machine also answers for the virtual IP";
 
@@ -55,7 +54,9 @@ class DuplicateAddressIT extends OwnClusterScenario {
             assertThat(((JavaNode) first).command("doctor").output().replaceAll("\\s+", " "))
                     .contains(warning);
             assertThat(((JavaNode) leader).command("status").output()).contains("DUPLICATE:", mac);
-            assertThat(cluster.hosts().holders()).containsExactly(leader.id());
+            assertThat(cluster.hosts().holders())
+                    .as(Safety.ONE_HOLDER)
+                    .containsExactly(leader.id());
         } finally {
             other.forget(vip);
         }

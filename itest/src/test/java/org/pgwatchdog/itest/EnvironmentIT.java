@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.cluster.Mix;
 import org.pgwatchdog.itest.cluster.OldPgpool;
@@ -21,6 +22,7 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 ///
 /// With `-Ditest.required=true`, as continuous integration sets it, a machine that lacks something
 /// fails the build instead.
+@Tag("basic")
 class EnvironmentIT {
 
     private static final List<String> SCENARIOS =

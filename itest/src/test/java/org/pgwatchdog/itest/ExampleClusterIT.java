@@ -7,7 +7,6 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.OperatorHosts;
@@ -16,7 +15,7 @@ import org.pgwatchdog.itest.systemd.OperatorHosts;
 /// takes the place of the native watchdogs, and all that the example shows goes on working.
 @Tag("night")
 @RequiresSystemd
-@ResourceLock(PackageIT.BUILD_LOCK)
+@Turn(databases = true, minutes = 5)
 class ExampleClusterIT {
     private static final String SCRIPT = "example-cluster.sh";
 
@@ -25,7 +24,6 @@ class ExampleClusterIT {
 
     @BeforeAll
     static void prepare() throws Exception {
-        DebianRelease.build();
         Files.deleteIfExists(KEY);
         Command.run(
                         Duration.ofMinutes(1),

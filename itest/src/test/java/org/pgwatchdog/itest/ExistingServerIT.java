@@ -5,17 +5,14 @@ import static org.pgwatchdog.itest.InstalledCluster.STEP;
 
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The procedure of docs/existing-server.md. It begins without a cluster, so it is no [ProcedureScenario].
-@Tag("night")
 @RequiresSystemd
-@ResourceLock(PackageIT.BUILD_LOCK)
+@Turn(databases = true, minutes = 2)
 class ExistingServerIT {
     private static final String PAGE = "existing-server.md";
     private static final String SET_UP_STANDBY = "Then make the changes on `pg2` and `pg3`:";

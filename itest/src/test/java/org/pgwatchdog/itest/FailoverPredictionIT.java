@@ -9,10 +9,7 @@ import java.time.LocalTime;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pgwatchdog.itest.CatalogCluster.Hosts;
@@ -24,10 +21,9 @@ import org.pgwatchdog.itest.net.Safety;
 /// that the outcome is the predicted one. The rows share a cluster, which is replaced if one of them fails.
 ///
 /// The property `itest.changes` is a regular expression that selects rows by their names.
-@Order(Turn.EARLY)
 @RequiresSystemd
-@ResourceLock(value = PackageIT.BUILD_LOCK, mode = ResourceAccessMode.READ)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Turn(databases = true, minutes = 20)
 class FailoverPredictionIT {
     private CatalogCluster cluster;
 

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.daemon.service.FenceDropIn;
 import org.pgwatchdog.itest.net.Await;
@@ -15,7 +14,6 @@ import org.pgwatchdog.itest.net.TestHosts;
 import org.pgwatchdog.itest.systemd.SystemdHost;
 
 /// PostgreSQL under Debian's own unit with what `primary_fencing` adds to it, on a host whose pgwatchdog has ended.
-@Order(Turn.HALFWAY)
 @RequiresSystemd
 class FencedUnitIT {
 

@@ -3,7 +3,6 @@ package org.pgwatchdog.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.cluster.ClusterNode;
 import org.pgwatchdog.itest.cluster.ClusterPlan;
@@ -12,7 +11,6 @@ import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.RunningCluster;
 
 /// A firewall between the hosts that drops packets without telling either side.
-@Order(Turn.HALFWAY)
 @RequiresHosts
 class FirewallIT extends OwnClusterScenario {
     /// What clients may notice: the lease may end for a moment.

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.pgwatchdog.itest.net.Command;
@@ -18,7 +17,6 @@ import org.pgwatchdog.itest.net.Command;
 /// The README's first commands, typed word for word as on a new machine: a source tree in which nothing was
 /// built, an empty home, an empty temporary directory (`newcomer/type.sh`). On a machine that does nothing
 /// else, as a newcomer's.
-@Tag("night")
 @RequiresHosts
 @Isolated("a leader on a machine that is overloaded rightly lets go of its lease")
 class FirstCommandsIT {

@@ -26,6 +26,7 @@ import org.pgwatchdog.itest.net.Netns;
 /// Clients that connect every 10 ms while the leader hands over: the successor has the address before the old leader drops
 /// it, so none loses its first packet, which TCP would repeat after a second. Sessions on the old host are reset.
 @RequiresHosts
+@Tag("basic")
 class HandOverIT extends OwnClusterScenario {
     private static final Duration PERIOD = Duration.ofMillis(10);
 

@@ -3,7 +3,6 @@ package org.pgwatchdog.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pgwatchdog.itest.cluster.ClusterPlan;
@@ -12,7 +11,6 @@ import org.pgwatchdog.itest.database.WriteProbe;
 
 /// A database that hangs is replaced like a dead one, and holds no pool up: pgpool's worker process waits for it without
 /// a limit, and its main process for the worker.
-@Order(Turn.LAST)
 @RequiresHosts
 @ParameterizedClass(name = "{0}")
 @MethodSource("relay")

@@ -10,13 +10,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The procedures of docs/hosts.md.
-@Tag("night")
+@Turn(databases = true, minutes = 5)
 class HostChangesIT extends ProcedureScenario {
     private static final ManualPage PAGE = new ManualPage("hosts.md");
     private static final String INSTALL = "apt install ./pgwatchdog_*.deb";
@@ -211,6 +211,6 @@ class HostChangesIT extends ProcedureScenario {
         assertThat(cluster.sql(session.primary(), SESSIONS))
                 .as(cluster::logs)
                 .isEqualTo(session.pid());
-        assertThat(cluster.network().holders()).isEqualTo(session.holders());
+        assertThat(cluster.network().holders()).as(Safety.ONE_HOLDER).isEqualTo(session.holders());
     }
 }

@@ -10,23 +10,22 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.pgwatchdog.itest.cluster.BuiltPackages;
 import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.ManualPage;
 import org.pgwatchdog.itest.systemd.OperatorHosts;
 
 /// `docs/install.md`, typed word for word on three new Debian hosts with native watchdogs: one gets the package, one the
 /// archive, one the container. Each step works on what the one before left. [PackageIT] has the RPM package.
-@Tag("night")
 @RequiresSystemd
-@ResourceLock(PackageIT.BUILD_LOCK)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Turn(databases = true, minutes = 6)
 class InstallGuideIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int PACKAGE = 0;
@@ -55,7 +54,7 @@ class InstallGuideIT {
 
     @BeforeAll
     void beginWithNatives() throws IOException {
-        DebianRelease.build("deb", "tar", "image");
+        BuiltPackages.addArchiveAndImage();
         hosts = OperatorHosts.boot(DebianRelease.BOOKWORM);
         hosts.typeOnAll("first-day.sh", "database", "pool");
     }
@@ -128,7 +127,7 @@ class InstallGuideIT {
 
         awaitCluster(PACKAGE, 0);
         assertThat(hosts.machine(PACKAGE).mainPid("pgwatchdog").orElseThrow()).isNotEqualTo(daemon);
-        assertThat(hosts.network().holders()).containsExactly(PACKAGE);
+        assertThat(hosts.network().holders()).as(Safety.ONE_HOLDER).containsExactly(PACKAGE);
     }
 
     @Test
@@ -151,7 +150,7 @@ class InstallGuideIT {
                 type(
                         ARCHIVE,
                         page.linesAfter("### Removal").getFirst().replace("remove", "remove -y"));
-        assertThat(hosts.network().holders()).doesNotContain(ARCHIVE);
+        assertThat(hosts.network().holders()).as(Safety.ONE_HOLDER).doesNotContain(ARCHIVE);
 
         type(ARCHIVE, said.replaceFirst("(?s).*To go back:([^\n]*).*", "$1"));
         type(ARCHIVE, "systemctl restart pgpool2; apt purge -y pgwatchdog");
@@ -240,6 +239,6 @@ class InstallGuideIT {
 
     /// Types in the directory that has the packages.
     private String type(int host, String lines) {
-        return hosts.shell(host, "cd " + DebianRelease.PACKAGES + "\n" + lines);
+        return hosts.shell(host, "cd " + BuiltPackages.ON_HOSTS + "\n" + lines);
     }
 }

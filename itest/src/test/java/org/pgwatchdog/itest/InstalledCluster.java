@@ -9,22 +9,25 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.pgwatchdog.itest.cluster.BuiltPackages;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Layout;
+import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.net.TestHosts;
 import org.pgwatchdog.itest.net.WorkingDirectory;
+import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.ManualPage;
 import org.pgwatchdog.itest.systemd.SystemdHost;
 
 /// Debian hosts `pg1`, `pg2` and so on, with systemd, on which a test installs the package and types the commands of the manual.
-/// Hosts are numbered from zero, as nodes and backends are. A test class that uses it must hold [PackageIT#BUILD_LOCK].
+/// Hosts are numbered from zero, as nodes and backends are.
 final class InstalledCluster implements AutoCloseable {
     /// The limit for one command, and for each condition.
     static final Duration STEP = Duration.ofMinutes(3);
@@ -35,10 +38,12 @@ final class InstalledCluster implements AutoCloseable {
     /// The answer to the question of `setup` for the cluster's key.
     static final String KEY = "the key of all hosts of this cluster";
 
+    private static final Path THIS_SYSTEM = Path.of("/");
+
     private static final Pattern PRIMARY = Pattern.compile("\n(\\d) +pg.:5432 +up +primary");
 
     private final TestHosts network;
-    private final Path packages = BuiltPackages.directory();
+    private final Path root;
     private final Path shared;
     private final List<SystemdHost> machines = new CopyOnWriteArrayList<>();
     private final List<SystemdHost> lost = new CopyOnWriteArrayList<>();
@@ -58,12 +63,14 @@ final class InstalledCluster implements AutoCloseable {
 
     /// The same, in a network that has `spare` more addresses for [#install].
     InstalledCluster(int count, int spare) throws IOException {
-        this(count, spare, false);
+        this(count, spare, false, THIS_SYSTEM);
     }
 
-    private InstalledCluster(int count, int spare, boolean keepsFiles) throws IOException {
+    private InstalledCluster(int count, int spare, boolean keepsFiles, Path root)
+            throws IOException {
         shared = Files.createTempDirectory(Path.of("target"), "shared-");
-        Turn.takeDatabases();
+        this.root = root;
+        BuiltPackages.build();
         network = TestHosts.create(Layout.SWITCH, count + spare, 0);
         try {
             if (keepsFiles) {
@@ -78,17 +85,22 @@ final class InstalledCluster implements AutoCloseable {
 
     /// Boots hosts that keep their files when they lose power, for [#powerOn].
     static InstalledCluster withDisks(int count) throws IOException {
-        return new InstalledCluster(count, 0, true);
+        return new InstalledCluster(count, 0, true, THIS_SYSTEM);
+    }
+
+    /// Boots hosts of this release, with its PostgreSQL and Pgpool-II.
+    static InstalledCluster of(DebianRelease release, int count) throws IOException {
+        return new InstalledCluster(count, 0, false, release.root());
     }
 
     private SystemdHost bootFromDisk(int id) {
         Path disk = disks.orElseThrow().directory("pg" + (id + 1));
-        return SystemdHost.boot(network.host(id), Path.of("/"), disk);
+        return SystemdHost.boot(network.host(id), root, disk);
     }
 
     private SystemdHost boot(int id) {
         SystemdHost machine =
-                disks.isPresent() ? bootFromDisk(id) : SystemdHost.boot(network.host(id));
+                disks.isPresent() ? bootFromDisk(id) : SystemdHost.boot(network.host(id), root);
         String names =
                 IntStream.range(0, network.hosts().size())
                         .mapToObj(host -> network.host(host).address() + " pg" + (host + 1) + "\n")
@@ -141,8 +153,13 @@ final class InstalledCluster implements AutoCloseable {
     void createDatabase(int id) {
         sh(
                 id,
-                "pg_dropcluster 15 main || :; pg_createcluster 15 main -- --no-sync;"
-                        + " systemctl daemon-reload; systemctl start postgresql");
+                "pg_dropcluster %1$s main || :; pg_createcluster %1$s main -- --no-sync; systemctl daemon-reload; systemctl start postgresql"
+                        .formatted(version(id)));
+    }
+
+    /// The major version of the release's PostgreSQL.
+    String version(int id) {
+        return sh(id, "ls /usr/lib/postgresql | head -n 1").strip();
     }
 
     /// Types the README's commands for a new cluster on these hosts, in this order.
@@ -168,9 +185,12 @@ final class InstalledCluster implements AutoCloseable {
     /// The same for commands that the test has adapted.
     String type(int id, String commands) {
         String script =
-                "exec 2>&1; cd /checkout/itest/%s; yes '%s' | {\n%s\n}"
-                        .formatted(packages, KEY, commands.replace("192.0.2.10", network.vip()));
-        Command typed = machine(id).run(STEP, "bash", "-ec", script);
+                "cd %s; yes '%s' | {\n%s\n}"
+                        .formatted(
+                                BuiltPackages.ON_HOSTS,
+                                KEY,
+                                commands.replace("192.0.2.10", network.vip()));
+        Command typed = machine(id).type(STEP, script);
         System.out.printf("itest: pg%d# %s%n%s", id + 1, commands.strip() + "\n", typed.output());
         if (!typed.succeeded()) {
             String serverLog = sh(id, "tail -n 60 /var/log/postgresql/*.log || :");
@@ -243,26 +263,38 @@ final class InstalledCluster implements AutoCloseable {
     }
 
     void awaitStatus(Predicate<String> condition) {
-        Await.until(
-                "the status",
-                STEP,
-                () -> Optional.of(status()).filter(condition.negate()).map(text -> text + logs()));
+        await("the status", () -> Optional.of(status()).filter(condition.negate()));
+    }
+
+    /// Waits until there is no problem. If the time runs out, the failure also has the logs, and names a second holder of the virtual
+    /// IP or a second primary.
+    void await(String what, Supplier<Optional<String>> problem) {
+        try {
+            Await.until(what, STEP, problem);
+        } catch (AssertionError e) {
+            String violation =
+                    Safety.severalHolders(network.holders())
+                            .or(() -> Safety.severalPrimaries(writableServers()))
+                            .orElse("");
+            throw new AssertionError(e.getMessage() + "\n" + violation + logs(), e);
+        }
+    }
+
+    private List<SystemdHost> writableServers() {
+        String query =
+                "SELECT pg_is_in_recovery() OR current_setting('transaction_read_only')::bool";
+        return machines.stream()
+                .filter(one -> !lost.contains(one))
+                .filter(one ->
+                        one.runAs("postgres", "psql", "-XAt", "connect_timeout=5", "-c", query)
+                                .output()
+                                .equals("f\n"))
+                .toList();
     }
 
     /// Returns the output of `doctor`, which is repeated while a busy machine makes its checks exceed their time limits.
     String doctor(int id) {
-        var output = new AtomicReference<String>();
-        Await.until(
-                "a complete doctor on pg" + (id + 1),
-                STEP,
-                () -> {
-                    output.set(machine(id).run(STEP, "pgwatchdog", "doctor").output());
-                    return Optional.of(output.get())
-                            .filter(text ->
-                                    text.contains("no result within")
-                                            || text.contains("timed out after"));
-                });
-        return output.get();
+        return machine(id).type(STEP, "pgwatchdog doctor").output();
     }
 
     /// Waits until `doctor` has neither a warning nor a failure on the host of any backend.
@@ -272,7 +304,7 @@ final class InstalledCluster implements AutoCloseable {
                     "a clean doctor on pg" + (id + 1),
                     Duration.ofSeconds(90),
                     () ->
-                            Optional.of(machine(id).run(STEP, "pgwatchdog", "doctor"))
+                            Optional.of(machine(id).type(STEP, "pgwatchdog doctor"))
                                     .filter(doctor -> !isClean(doctor))
                                     .map(doctor -> doctor.output() + doctor.errors()));
         }
@@ -297,9 +329,11 @@ final class InstalledCluster implements AutoCloseable {
     @Override
     public void close() {
         machines.stream().filter(one -> !lost.contains(one)).forEach(SystemdHost::close);
-        network.close();
-        disks.ifPresent(WorkingDirectory::close);
-        Command.mustRun("rm", "-rf", shared.toString());
-        Turn.giveDatabasesBack();
+        try {
+            network.close();
+        } finally {
+            disks.ifPresent(WorkingDirectory::close);
+            Command.mustRun("rm", "-rf", shared.toString());
+        }
     }
 }

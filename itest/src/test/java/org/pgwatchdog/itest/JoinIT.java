@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pgwatchdog.itest.cluster.ClusterNode;
@@ -17,8 +17,8 @@ import org.pgwatchdog.itest.cluster.RunningCluster;
 import org.pgwatchdog.itest.net.Safety;
 
 /// Nodes come to a cluster that is already there, go, and come back.
-@Order(Turn.HALFWAY)
 @RequiresHosts
+@Tag("basic")
 class JoinIT extends OwnClusterScenario {
 
     /// What clients may notice of standbys coming and going: nothing but a busy machine.

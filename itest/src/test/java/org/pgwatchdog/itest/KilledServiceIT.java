@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -25,7 +24,6 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 
 /// The daemon under the shipped unit is killed, alone or with all that belongs to its service: its address goes at once,
 /// and no other host ever has it at the same time.
-@Order(Turn.HALFWAY)
 @RequiresSystemd
 class KilledServiceIT {
 

@@ -1,16 +1,17 @@
 package org.pgwatchdog.itest;
 
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pgwatchdog.itest.cluster.ClusterNode;
 import org.pgwatchdog.itest.cluster.NodeKind;
 
 /// [LeaderFaultsCases] where most nodes are native.
-@Order(Turn.FIRST)
 @RequiresHosts
 @ParameterizedClass(name = "{0} led by {1}", allowZeroInvocations = true)
 @MethodSource("org.pgwatchdog.itest.LedCluster#mostlyNative")
+@Turn(minutes = 4)
+@Tag("basic")
 class LeaderFaultsAmongNativesIT extends LeaderFaultsCases {
 
     /// A native that was frozen judges its successor by what it knew before: sometimes it asks it to step down, being

@@ -1,7 +1,6 @@
 package org.pgwatchdog.itest;
 
 import java.time.Duration;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.cluster.BridgeMode;
 import org.pgwatchdog.itest.cluster.ClusterPlan;
@@ -13,8 +12,8 @@ import org.pgwatchdog.itest.database.PostgresServer;
 import org.pgwatchdog.itest.net.Await;
 
 /// `leader_follows_primary`: each host has a pool and a database, and the virtual IP is where the primary is.
-@Order(Turn.LAST)
 @RequiresHosts
+@Turn(databases = true)
 class LeaderFollowsPrimaryIT extends OwnClusterScenario {
     /// The primary must have been the same for 10 s.
     private static final Duration MOVED = Duration.ofSeconds(40);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -23,7 +22,6 @@ import org.pgwatchdog.itest.net.Safety;
 /// Three nodes of ours with `watchdog_protocol = '3'`: they find each other in any order, natives of that
 /// time would become active two at a time. `LegacyDaemonTest` shows the same by day, without hosts of their own.
 @Tag("night")
-@Order(Turn.EARLY)
 @RequiresHosts
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(providers = OneByOne.class)

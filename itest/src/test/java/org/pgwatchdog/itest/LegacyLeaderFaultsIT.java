@@ -1,7 +1,6 @@
 package org.pgwatchdog.itest;
 
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.Arguments;
@@ -12,7 +11,6 @@ import org.pgwatchdog.itest.cluster.NodeKind;
 
 /// [LeaderFaultsCases] among three nodes of ours with `watchdog_protocol = '3'`.
 @Tag("night")
-@Order(Turn.EARLY)
 @RequiresHosts
 @ParameterizedClass(name = "{0} led by {1}")
 @MethodSource("ours")

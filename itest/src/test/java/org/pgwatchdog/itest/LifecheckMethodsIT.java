@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,8 +20,8 @@ import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Netns;
 
 /// Life checks other than the heartbeat find a frozen leader in clusters of both kinds.
-@Order(Turn.HALFWAY)
 @RequiresHosts
+@Tag("basic")
 class LifecheckMethodsIT extends OwnClusterScenario {
     /// Failed queries in a row, a second apart, after which a pgpool counts as dead.
     private static final int LIFE_POINTS = 3;

@@ -3,7 +3,6 @@ package org.pgwatchdog.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Set;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -15,7 +14,6 @@ import org.pgwatchdog.itest.net.Await;
 /// Where no consensus is asked for, one pool that can't reach the primary is enough: a new one is made,
 /// once, and the old one becomes its standby.
 @Tag("night")
-@Order(Turn.LAST)
 @RequiresHosts
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
 @MethodSource("org.pgwatchdog.itest.DatabaseVariant#withoutNatives")

@@ -5,9 +5,7 @@ import static org.pgwatchdog.itest.InstalledCluster.STEP;
 
 import java.io.IOException;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
 
@@ -15,9 +13,8 @@ import org.pgwatchdog.itest.net.Safety;
 ///
 /// All three hosts are isolated from each other, so that each is in the situation of the last host. One cluster thus tests the
 /// procedure for the primary and for the standbys.
-@Tag("night")
 @RequiresSystemd
-@ResourceLock(PackageIT.BUILD_LOCK)
+@Turn(databases = true, minutes = 2)
 class LostMajorityIT {
     @Test
     void lastServerAcceptsWritesAgain() throws IOException {

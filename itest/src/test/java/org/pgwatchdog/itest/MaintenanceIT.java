@@ -7,13 +7,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The procedures of docs/maintenance.md, the failover priority, and logical replication without failover slots.
-@Tag("night")
+@Turn(databases = true, minutes = 5)
 class MaintenanceIT extends ProcedureScenario {
     private static final String PAGE = "maintenance.md";
     private static final String UNIT = "postgresql@15-main";

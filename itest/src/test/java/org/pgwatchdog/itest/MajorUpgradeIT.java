@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
@@ -20,7 +19,7 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 ///
 /// Debian 12 has no PostgreSQL 18. The property `itest.postgresql18` names the directory of an installation; without it,
 /// `micromamba` installs one from conda-forge.
-@Tag("night")
+@Turn(databases = true, minutes = 5)
 class MajorUpgradeIT extends ProcedureScenario {
     private static final String PAGE = "major-upgrade.md";
     private static final String LOGICAL = "logical-replication.md";

@@ -3,7 +3,7 @@ package org.pgwatchdog.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pgwatchdog.itest.cluster.ClusterNode;
@@ -12,10 +12,10 @@ import org.pgwatchdog.itest.database.FailoverLog;
 import org.pgwatchdog.itest.database.PostgresServer;
 
 /// What an operator orders at any one pool, all pools do.
-@Order(Turn.LAST)
 @RequiresHosts
 @ParameterizedClass(name = "{0}")
 @MethodSource("org.pgwatchdog.itest.DatabaseVariant#byLeader")
+@Tag("basic")
 class ManualOrdersIT extends DatabaseScenario {
 
     @Scenario

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -21,8 +20,8 @@ import org.pgwatchdog.itest.cluster.RunningCluster;
 import org.pgwatchdog.itest.net.Await;
 
 /// How many nodes are enough: half votes in even clusters, and members that are counted out.
-@Order(Turn.EARLY)
 @RequiresHosts
+@Turn(minutes = 4)
 class MembershipIT extends OwnClusterScenario {
 
     private static final int REMOVAL_SECONDS = 5;

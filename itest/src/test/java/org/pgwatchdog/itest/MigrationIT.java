@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pgwatchdog.itest.cluster.BridgeMode;
@@ -23,8 +22,8 @@ import org.pgwatchdog.itest.net.Safety;
 
 /// The migration guide (`docs/migration.md`), step by step: a native cluster becomes a Java one, node by
 /// node, standbys first, while clients work through the VIP. Its pools are of the next release ([NativeRelease]).
-@Order(Turn.LAST)
 @RequiresHosts
+@Turn(databases = true)
 class MigrationIT extends OwnClusterScenario {
 
     /// What clients may notice while a standby is replaced: nothing but a busy machine.

@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.cluster.ClusterNode;
@@ -30,7 +29,6 @@ import org.pgwatchdog.itest.net.Safety;
 
 /// A node loses its way to places outside the cluster (`np_targets`: a host that answers pings, a port
 /// 443), or to the virtual IP, while its peers hear it well.
-@Order(Turn.HALFWAY)
 @RequiresHosts
 class NetworkPartitionTargetsIT implements ClusterScenario {
 

@@ -19,8 +19,6 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.parallel.ResourceAccessMode;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Safety;
@@ -30,11 +28,10 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 
 /// The README's new cluster on three Debian hosts with a [ProductionDatabase], and its life with `manage_replication`. Each
 /// step continues with the cluster that the previous step has left.
-@Order(Turn.THIRD_DATABASES)
 @RequiresSystemd
-@ResourceLock(value = PackageIT.BUILD_LOCK, mode = ResourceAccessMode.READ)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Turn(databases = true, minutes = 6)
 class NewClusterIT {
     private static final String PASSWORD_FILE = "/etc/pgwatchdog/role_password";
     private static final List<Integer> ALL = List.of(0, 1, 2);
@@ -56,11 +53,10 @@ class NewClusterIT {
 
     @AfterAll
     void close() {
-        if (cluster != null) {
-            cluster.close();
-        }
-        if (production != null) {
-            production.close();
+        try (ProductionDatabase _ = production) {
+            if (cluster != null) {
+                cluster.close();
+            }
         }
     }
 

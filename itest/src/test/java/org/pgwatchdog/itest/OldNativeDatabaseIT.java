@@ -1,12 +1,10 @@
 package org.pgwatchdog.itest;
 
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// [LegacyDatabaseCases] among natives of 3.3 or 3.4 and nodes of ours, and orders at any of their pools.
-@Order(Turn.LAST)
 @RequiresOldPgpool
 @ParameterizedClass(name = "{0}")
 @MethodSource("mixed")

@@ -2,7 +2,6 @@ package org.pgwatchdog.itest;
 
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -12,7 +11,6 @@ import org.pgwatchdog.itest.cluster.Mix;
 import org.pgwatchdog.itest.cluster.NodeKind;
 
 /// [LeaderFaultsCases] with natives of 3.3 or 3.4, led by either kind.
-@Order(Turn.EARLY)
 @RequiresOldPgpool
 @ParameterizedClass(name = "{0} led by {1}")
 @MethodSource("mixed")

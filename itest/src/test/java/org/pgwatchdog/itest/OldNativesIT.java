@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -32,7 +31,6 @@ import org.pgwatchdog.itest.net.Safety;
 
 /// Natives of 3.3 or 3.4 and nodes of ours find each other, come and go, check each other, and keep
 /// strangers out.
-@Order(Turn.EARLY)
 @RequiresOldPgpool
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(providers = OneByOne.class)

@@ -1,11 +1,9 @@
 package org.pgwatchdog.itest;
 
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A lost database is copied anew and attached by one order, at any pool.
-@Order(Turn.THIRD_DATABASES)
 @RequiresHosts
 @ParameterizedClass(name = "{0}")
 @MethodSource("org.pgwatchdog.itest.DatabaseVariant#firstByDay")

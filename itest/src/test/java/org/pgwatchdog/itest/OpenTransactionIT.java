@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.function.ToLongFunction;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.cluster.BridgeMode;
 import org.pgwatchdog.itest.cluster.ClusterNode;
@@ -21,8 +20,8 @@ import org.pgwatchdog.itest.database.WriteProbe;
 
 /// Pgpool-II keeps sessions alive when it detaches a primary that is not its first backend. One with an open transaction would send
 /// its COMMIT to the new primary, which has none of its rows and acknowledges it.
-@Order(Turn.LAST)
 @RequiresHosts
+@Turn(databases = true)
 class OpenTransactionIT extends OwnClusterScenario {
     private static final int ANSWER_MILLIS = 10_000;
 

@@ -3,14 +3,11 @@ package org.pgwatchdog.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -18,11 +15,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.pgwatchdog.itest.cluster.BuiltPackages;
 import org.pgwatchdog.itest.cluster.NativeRelease;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Layout;
+import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.net.TestHosts;
 import org.pgwatchdog.itest.net.VipProbe;
 import org.pgwatchdog.itest.net.VipWatch;
@@ -32,16 +30,11 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 /// refused and removed, each step on what the one before left. The pools are Debian's, or go from one release to
 /// another meanwhile ([NativeRelease]), as `docs/upgrade.md` tells; the host with the RPM package has its pgpool.conf and
 /// its unit where RHEL has them.
-@Order(Turn.FIRST)
 @RequiresSystemd
-@ResourceLock(PackageIT.BUILD_LOCK)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Turn(minutes = 5)
 class PackageIT {
-    /// For tests that run `packaging/build`, which works in one directory. Tests that only use [BuiltPackages] can share it.
-    /// This class does not, because its commands exceed their time limits while another cluster is being installed.
-    static final String BUILD_LOCK = "packaging/build";
-
     private static final Duration INSTALLATION = Duration.ofMinutes(3);
     private static final Duration START = Duration.ofSeconds(90);
     private static final String SERVICE = "pgwatchdog";
@@ -101,14 +94,12 @@ class PackageIT {
             WantedBy=multi-user.target
             """;
 
-    private Path packages;
     private TestHosts hosts;
     private final List<SystemdHost> machines = new ArrayList<>();
     private VipWatch watch;
 
     @BeforeAll
-    void build() throws IOException {
-        packages = BuiltPackages.directory().toRealPath();
+    void boot() {
         hosts = TestHosts.create(Layout.SWITCH, 3, 0);
         watch = new VipWatch(hosts);
         StringBuilder pool = new StringBuilder(POOL);
@@ -165,7 +156,12 @@ class PackageIT {
                     .orThrow();
         }
         Command lintian =
-                Command.run(INSTALLATION, List.of("lintian", "--fail-on=error", file(".deb")));
+                Command.run(
+                        INSTALLATION,
+                        List.of(
+                                "lintian",
+                                "--fail-on=error",
+                                BuiltPackages.file(".deb").toString()));
         assertThat(lintian.exit()).as(lintian.output()).isZero();
     }
 
@@ -239,7 +235,7 @@ class PackageIT {
                         INSTALLATION,
                         "sh",
                         "/checkout/itest/src/test/resources/packages/other-java.sh",
-                        "/checkout/" + inTree(".deb"));
+                        onHost(".deb"));
 
         assertThat(upgrade.orThrow().output() + upgrade.errors())
                 .contains("so the old one still runs");
@@ -296,7 +292,7 @@ class PackageIT {
 
         for (int node : List.of(0, RPM_HOST)) {
             SystemdHost machine = machines.get(node);
-            assertThat(hosts.holders()).doesNotContain(node);
+            assertThat(hosts.holders()).as(Safety.ONE_HOLDER).doesNotContain(node);
             assertThat(machine.property(SERVICE, "LoadState")).isEqualTo("not-found");
             assertThat(machine.run("pgrep", "-f", "pgwatchdog-program.jar").output()).isEmpty();
             assertThat(machine.run("test", "-e", "/usr/lib/pgwatchdog").succeeded()).isFalse();
@@ -326,14 +322,8 @@ class PackageIT {
         SystemdHost machine = machines.get(node);
         return node == RPM_HOST
                 // Debian's rpm knows nothing of what dpkg installed.
-                ? machine.run(
-                        INSTALLATION,
-                        "rpm",
-                        "-U",
-                        "--force",
-                        "--nodeps",
-                        "/checkout/" + inTree(".rpm"))
-                : machine.run(INSTALLATION, "dpkg", "-i", "/checkout/" + inTree(".deb"));
+                ? machine.run(INSTALLATION, "rpm", "-U", "--force", "--nodeps", onHost(".rpm"))
+                : machine.run(INSTALLATION, "dpkg", "-i", onHost(".deb"));
     }
 
     /// Puts the program of that release in the place of the one that is there, as its package does.
@@ -353,19 +343,8 @@ class PackageIT {
         return node == RPM_HOST ? "/etc/pgpool-II" : "/etc/pgpool2";
     }
 
-    private String inTree(String ending) {
-        return "itest/target/packages/" + Path.of(file(ending)).getFileName();
-    }
-
-    private String file(String ending) {
-        try (Stream<Path> files = Files.list(packages)) {
-            return files.map(Path::toString)
-                    .filter(name -> name.endsWith(ending))
-                    .findFirst()
-                    .orElseThrow();
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
+    private static String onHost(String ending) {
+        return BuiltPackages.ON_HOSTS + "/" + BuiltPackages.file(ending).getFileName();
     }
 
     private static String pool(int node) {

@@ -1,23 +1,16 @@
 package org.pgwatchdog.itest;
 
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
 import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.OperatorHosts;
 
 /// Patroni decides which database is the primary, and no pool is told. The pools follow it all the same.
 @Tag("night")
 @RequiresSystemd
-@ResourceLock(PackageIT.BUILD_LOCK)
+@Turn(databases = true, minutes = 5)
 class PatroniIT {
     private static final String SCRIPT = "patroni.sh";
-
-    @BeforeAll
-    static void build() throws Exception {
-        DebianRelease.build();
-    }
 
     @Test
     void detachedStandbyThatPatroniPromotesGetsTheWrites() throws Exception {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -15,10 +14,10 @@ import org.pgwatchdog.itest.database.WriteProbe;
 import org.pgwatchdog.itest.net.Await;
 
 /// A database dies: the operator's command runs once, on the leader, and all pools agree on what is left.
-@Order(Turn.LAST)
 @RequiresHosts
 @ParameterizedClass(name = "{0}")
 @MethodSource("org.pgwatchdog.itest.DatabaseVariant#byLeader")
+@Tag("basic")
 class PrimaryFailureIT extends DatabaseScenario {
 
     @Scenario

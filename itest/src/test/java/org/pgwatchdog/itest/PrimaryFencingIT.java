@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.cluster.BridgeMode;
 import org.pgwatchdog.itest.cluster.ClusterPlan;
@@ -21,8 +20,8 @@ import org.pgwatchdog.itest.net.Safety;
 
 /// `primary_fencing`: each host has a pool and a database. A primary that lives on while the cluster replaces it accepts no
 /// write from then on, not even from an application on its own host.
-@Order(Turn.LAST)
 @RequiresHosts
+@Turn(databases = true)
 class PrimaryFencingIT extends OwnClusterScenario {
     private RunningCluster cluster;
     private DatabaseCluster databases;

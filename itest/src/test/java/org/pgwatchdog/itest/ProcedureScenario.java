@@ -1,7 +1,5 @@
 package org.pgwatchdog.itest;
 
-import static org.pgwatchdog.itest.InstalledCluster.STEP;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -11,13 +9,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.parallel.ResourceLock;
-import org.pgwatchdog.itest.net.Await;
 
 /// The README's cluster with a writing client, for tests that type the procedures of the manual. Each test continues with the
 /// cluster that the previous one has left.
 @RequiresSystemd
-@ResourceLock(PackageIT.BUILD_LOCK)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class ProcedureScenario {
@@ -62,13 +57,11 @@ abstract class ProcedureScenario {
 
     /// Waits until a query returns this result.
     final void awaitResult(int id, String query, String expected) {
-        Await.until(
+        cluster.await(
                 query,
-                STEP,
                 () ->
                         Optional.of(cluster.machine(id).runAs("postgres", "psql", "-XAtc", query))
                                 .filter(result -> !result.output().strip().equals(expected))
-                                .map(result ->
-                                        result.output() + result.errors() + cluster.status()));
+                                .map(result -> result.output() + result.errors()));
     }
 }

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -33,7 +32,6 @@ import org.pgwatchdog.itest.net.Await;
 /// A stranger with the wrong key, id or configuration is kept out, is told so, and harms nobody.
 ///
 /// Two nodes run; the third, of the kind that is alone in the mix, comes with something wrong.
-@Order(Turn.HALFWAY)
 @RequiresHosts
 @ParameterizedClass(name = "{0}")
 @MethodSource("mixes")

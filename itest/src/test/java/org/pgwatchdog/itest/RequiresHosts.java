@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// says so loudly.
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
-@ExtendWith({RequiresHosts.Condition.class, FailureDump.class})
+@ExtendWith({RequiresHosts.Condition.class, Scheduler.class, FailureDump.class})
 @interface RequiresHosts {
 
     /// The check behind the mark.

@@ -187,7 +187,7 @@ class RestartedServiceIT {
         int leader = leader().orElseThrow();
         machines.get(leader).run("systemctl", "stop", ShippedUnit.NAME).orThrow();
         assertThat(hosts.host(leader).holds(hosts.vip())).as(Safety.ONE_HOLDER).isFalse();
-        assertThat(hosts.holders()).hasSize(1);
+        assertThat(hosts.holders()).as(Safety.ONE_HOLDER).hasSize(1);
     }
 
     private Command restart(int id) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pgwatchdog.itest.cluster.ClusterNode;
@@ -14,7 +13,6 @@ import org.pgwatchdog.itest.net.Await;
 
 /// A standby that is the first backend restarts, and nothing detaches it. Pgpool-II then refuses all clients: a child that
 /// cannot reach the first backend moves the main node of the whole pool.
-@Order(Turn.LAST)
 @RequiresHosts
 @ParameterizedClass(name = "{0}")
 @MethodSource("managed")

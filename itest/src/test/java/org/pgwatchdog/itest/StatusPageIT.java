@@ -2,16 +2,13 @@ package org.pgwatchdog.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIf;
 import org.pgwatchdog.itest.cluster.ClusterNode;
 import org.pgwatchdog.itest.cluster.ClusterPlan;
 import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.RunningCluster;
-import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Browser;
 
 /// Somebody looks at the status page of a standby while the leader is killed.
@@ -20,7 +17,6 @@ import org.pgwatchdog.itest.net.Browser;
         value = "lacksBrowser",
         disabledReason = "NOT RUN: no Chromium on the path, see itest/packages")
 class StatusPageIT extends OwnClusterScenario {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     /// Where a browser is required, its lack is a failure.
     static boolean lacksBrowser() {
@@ -39,27 +35,19 @@ class StatusPageIT extends OwnClusterScenario {
 
         try (Browser browser = Browser.on(standby.host())) {
             browser.open("http://127.0.0.1:9900/");
-            awaitText(browser, "#verdict", "Node " + leader.id() + " is the leader");
+            browser.awaitText("#verdict", "Node " + leader.id() + " is the leader");
 
             leader.killMinus9();
 
             ClusterNode next =
                     cluster.awaitOneCluster(
                             cluster.nodesBut(leader), cluster.timings().coldStart());
-            awaitText(browser, "#verdict", "Node " + next.id() + " is the leader");
-            awaitText(browser, "#nodes .gone", "Node " + leader.id());
-            awaitText(
-                    browser,
+            browser.awaitText("#verdict", "Node " + next.id() + " is the leader");
+            browser.awaitText("#nodes .gone", "Node " + leader.id());
+            browser.awaitText(
                     "#takeovers details[open]",
                     "Node " + leader.id() + " \u2192 node " + next.id());
-            awaitText(browser, "#takeovers .lanes .gap", "no virtual IP for");
+            browser.awaitText("#takeovers .lanes .gap", "no virtual IP for");
         }
-    }
-
-    private static void awaitText(Browser browser, String where, String text) {
-        Await.until(
-                "'" + text + "' in " + where,
-                LIMIT,
-                () -> Optional.of(browser.textOf(where)).filter(shown -> !shown.contains(text)));
     }
 }

@@ -6,13 +6,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The procedures of docs/storage.md. Hosts 1 and 2 get a data directory on a bind mount. `pg_wal` is a link on host 1, and
 /// a mount point on host 2. All hosts have a tablespace on a mount point.
-@Tag("night")
+@Turn(databases = true, minutes = 5)
 class StorageLayoutIT extends ProcedureScenario {
     private static final String PAGE = "storage.md";
     private static final String DATA = "/var/lib/postgresql/15/main";

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.cluster.ClusterNode;
@@ -23,7 +22,6 @@ import org.pgwatchdog.itest.net.Layout;
 /// Who takes over, as Pgpool-II documents it: the standby of the highest `wd_priority` since 3.5, before that the
 /// one that started first. The first leader is stopped and comes back, then the next one is cut off: now the two
 /// rules differ. Clients learn of each move at once, by the `arping_cmd` of Pgpool-II's own configuration.
-@Order(Turn.HALFWAY)
 @RequiresHosts
 class SuccessionIT extends OwnClusterScenario {
 

@@ -5,32 +5,47 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.ResourceLock;
+import org.pgwatchdog.itest.net.Browser;
+import org.pgwatchdog.itest.net.FailureLogs;
 import org.pgwatchdog.itest.net.Safety;
+import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// Types the commands of docs/tutorial.md on three hosts with systemd.
-@Tag("night")
+/// Types the commands of docs/tutorial.md on three hosts with systemd, and then opens the status page in a browser.
 @RequiresSystemd
-@ResourceLock(PackageIT.BUILD_LOCK)
+@Turn(databases = true, minutes = 3)
 final class TutorialIT {
     private static final String PAGE = "tutorial.md";
     private static final String READY = "no acknowledged commit would be lost.";
 
     private final ManualPage page = new ManualPage(PAGE);
 
+    @Tag("basic")
     @Test
     void theTutorialEndsWithBothRowsAfterAFailover() throws IOException {
-        try (InstalledCluster cluster = new InstalledCluster(3)) {
+        follow(new InstalledCluster(3));
+    }
+
+    @Test
+    void theTutorialAlsoWorksOnTheNewestDebian() throws IOException {
+        follow(InstalledCluster.of(DebianRelease.TRIXIE, 3));
+    }
+
+    private void follow(InstalledCluster cluster) throws IOException {
+        try (cluster) {
             createCluster(cluster);
 
             cluster.type(0, PAGE, "create a user and a database:");
             String environment = page.linesAfter("create a table and insert a").getFirst();
             cluster.type(2, PAGE, "create a table and insert a");
 
-            cluster.type(0, PAGE, "simulate a crash of PostgreSQL:");
+            cluster.type(
+                    0,
+                    page.blockAfter("simulate a crash of PostgreSQL:")
+                            .replace("@15-", "@" + cluster.version(0) + "-"));
             cluster.awaitSuccessorOf(0);
-            awaitReady(cluster, cluster.primary());
+            int successor = cluster.primary();
+            awaitReady(cluster, successor);
             String queries = page.blockAfter("and read the table:");
             assertThat(cluster.type(2, environment + "\n" + queries))
                     .as(Safety.ROWS)
@@ -39,6 +54,28 @@ final class TutorialIT {
             assertThat(cluster.type(1, PAGE, "loses no data, but it terminates all sessions."))
                     .contains(page.codeAfter("The reply begins with"));
             cluster.awaitCluster(0);
+            assertThatThePageListsBothChanges(cluster, successor);
+        }
+    }
+
+    /// The page is that of the former primary's host, which has to learn of the failover from the other nodes.
+    private static void assertThatThePageListsBothChanges(InstalledCluster cluster, int successor)
+            throws IOException {
+        try (Browser browser = Browser.on(cluster.network().host(0))) {
+            browser.open("http://127.0.0.1:9900/");
+            browser.awaitText("#primaries tbody tr", "switchover");
+            browser.saveScreenshot(
+                    FailureLogs.DIRECTORY.resolve("status-page-" + cluster.version(0) + ".png"));
+
+            String row = ".*\\d\\d:\\d\\d.*\t%s\tPostgreSQL %d\tPostgreSQL %d\tnone";
+            assertThat(browser.textOf("#primaries tbody").lines())
+                    .satisfiesExactly(
+                            newest ->
+                                    assertThat(newest)
+                                            .matches(row.formatted("switchover", successor, 0)),
+                            oldest ->
+                                    assertThat(oldest)
+                                            .matches(row.formatted("failover", 0, successor)));
         }
     }
 

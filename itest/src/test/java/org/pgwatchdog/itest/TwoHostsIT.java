@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.daemon.loop.Replay;
@@ -23,8 +22,8 @@ import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
 
 /// Two hosts and a witness store in S3.
-@Order(Turn.LAST)
 @RequiresHosts
+@Turn(databases = true)
 class TwoHostsIT extends OwnClusterScenario {
     @Test
     void neitherACutBetweenThemNorTheLossOfOneCostsTheAddress() {

@@ -58,14 +58,12 @@ final class WritingClient implements AutoCloseable {
     /// Waits for a row whose insertion began after this call.
     void awaitWrite() {
         int before = acknowledged.size();
-        Await.until(
+        cluster.await(
                 "a write through the virtual IP",
-                InstalledCluster.STEP,
                 () ->
                         acknowledged.size() > before + 1
                                 ? Optional.empty()
-                                : Optional.of(
-                                        errors.reversed().stream().findFirst() + cluster.logs()));
+                                : Optional.of(errors.reversed().stream().findFirst().orElse("")));
     }
 
     /// The numbers of the acknowledged rows, the oldest first.

@@ -7,7 +7,7 @@ import org.pgwatchdog.itest.net.Command;
 /// The one place that knows how our program is started.
 ///
 /// The property `pgwatchdog.launcher` names a program (an installed `pgwatchdog`); without it the checkout is
-/// packaged ([PackagedProgram]).
+/// packaged ([BuiltPackages]).
 public final class DaemonLauncher {
 
     public static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
@@ -46,6 +46,6 @@ public final class DaemonLauncher {
 
     /// Our program, on a host that has the checkout at this path.
     public static Path program(Path checkout) {
-        return LAUNCHER.isEmpty() ? PackagedProgram.launcher(checkout) : Path.of(LAUNCHER);
+        return LAUNCHER.isEmpty() ? BuiltPackages.launcher(checkout) : Path.of(LAUNCHER);
     }
 }

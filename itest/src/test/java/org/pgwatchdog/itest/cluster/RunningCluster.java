@@ -28,6 +28,10 @@ public final class RunningCluster implements AutoCloseable {
 
     private static final int QUESTIONS_MAX = 5;
 
+    /// Tests keep their files in memory. Otherwise each vote would wait for a disk on which the machine may be installing packages.
+    /// Measurements use the disk.
+    private static final boolean IN_MEMORY = Boolean.getBoolean("itest.memory");
+
     private final ClusterPlan plan;
     private final TestHosts hosts;
     private final WorkingDirectory files;
@@ -43,7 +47,7 @@ public final class RunningCluster implements AutoCloseable {
         this.plan = plan;
         boolean single = plan.backing() == ClusterPlan.Backing.SINGLE;
         this.hosts = TestHosts.create(plan.layout(), plan.size(), single ? 1 : DatabaseTrio.SIZE);
-        this.files = WorkingDirectory.of(hosts);
+        this.files = IN_MEMORY ? WorkingDirectory.inMemory(hosts) : WorkingDirectory.of(hosts);
         this.vpc =
                 plan.layout() == Layout.SWITCH
                         ? Optional.empty()

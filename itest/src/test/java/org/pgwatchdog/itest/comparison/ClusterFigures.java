@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.itest.cluster.BuiltPackages;
 import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.SystemdHost;
 
@@ -62,7 +63,9 @@ public final class ClusterFigures {
     private void complete(String cluster, int runs) throws IOException {
         while (!missing(cluster, runs).isEmpty()) {
             System.err.println("  creating the cluster " + cluster + " for run " + runs);
-            Path root = DebianRelease.BOOKWORM.root("comparison", PatroniCluster.PACKAGES);
+            // The peer must be current: Debian 12's Patroni 3.0.2 loses commits when a frozen
+            // primary resumes.
+            Path root = DebianRelease.TRIXIE.root("comparison-trixie", PatroniCluster.PACKAGES);
             try (Site site = new Site(product(cluster), root)) {
                 install(site, cluster);
                 List<Row> rows = missing(cluster, runs);
@@ -137,7 +140,7 @@ public final class ClusterFigures {
         if (cluster.equals(Options.PATRONI)) {
             return new PatroniCluster();
         }
-        Path built = deb == null ? DebianRelease.buildDeb() : deb;
+        Path built = deb == null ? BuiltPackages.file(".deb") : deb;
         deb = built;
         return new ReadmeCluster(built, !cluster.equals(Options.ASYNCHRONOUS));
     }

@@ -8,7 +8,9 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 /// opens no port. The property `itest.browser` names the program; else it is `chromium` on the path.
 public final class Browser implements AutoCloseable {
     private static final String PROGRAM = System.getProperty("itest.browser", "chromium");
+    private static final Duration RENDERING = Duration.ofSeconds(60);
 
     private final Path profile;
     private final Process process;
@@ -87,6 +90,28 @@ public final class Browser implements AutoCloseable {
                 .getAsJsonObject("result")
                 .get("value")
                 .getAsString();
+    }
+
+    /// Waits until that element has this text.
+    public void awaitText(String selector, String text) {
+        Await.until(
+                "'" + text + "' in " + selector,
+                RENDERING,
+                () -> Optional.of(textOf(selector)).filter(shown -> !shown.contains(text)));
+    }
+
+    /// Saves the page as a PNG file, as a tall window shows it.
+    public void saveScreenshot(Path file) throws IOException {
+        JsonObject size = new JsonObject();
+        size.addProperty("width", 1200);
+        size.addProperty("height", 1600);
+        size.addProperty("deviceScaleFactor", 1);
+        size.addProperty("mobile", false);
+        ask("Emulation.setDeviceMetricsOverride", size, page);
+        String png =
+                ask("Page.captureScreenshot", new JsonObject(), page).get("data").getAsString();
+        Files.createDirectories(file.getParent());
+        Files.write(file, Base64.getDecoder().decode(png));
     }
 
     private JsonObject ask(String method, JsonObject parameters, String session) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.pgwatchdog.itest.cluster.BuiltPackages;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Layout;
@@ -32,6 +33,7 @@ public final class OperatorHosts implements AutoCloseable {
     }
 
     public static OperatorHosts boot(DebianRelease release, Layout layout) throws IOException {
+        BuiltPackages.build();
         Path root = release.root();
         var hosts = new OperatorHosts(layout);
         try {
@@ -80,7 +82,7 @@ public final class OperatorHosts implements AutoCloseable {
 
     /// Types lines into a shell of root on one host, shows them with their answer, and returns that. All must succeed.
     public String shell(int number, String lines) {
-        Command typed = machine(number).run(STEP, "bash", "-ec", "exec 2>&1\n" + lines);
+        Command typed = machine(number).type(STEP, lines);
         System.out.printf("itest: host %d $ %s%n%s", number, lines.strip(), typed.output());
         return typed.orThrow().output();
     }

@@ -111,6 +111,13 @@ public final class SystemdHost implements AutoCloseable {
         return requests.during(List.of(words), () -> Command.run(limit, inHere(List.of(words))));
     }
 
+    /// Types commands of the manual into a shell of root, which stops at the first error. The output includes the error messages.
+    public Command type(Duration limit, String commands) {
+        String prelude =
+                "exec 2>&1; . /checkout/itest/src/test/resources/operator/patient-doctor.sh\n";
+        return run(limit, "bash", "-ec", prelude + commands);
+    }
+
     /// Runs a command on the host as one of its users.
     public Command runAs(String user, String... words) {
         List<String> as = List.of("setpriv", "--reuid", user, "--regid", user, "--init-groups");
