@@ -160,13 +160,11 @@ record Faults(Site site, int primary) {
         return longest / 1e9;
     }
 
-    /// The acknowledged rows that the primary lacks once all hosts replicate again.
+    /// The acknowledged rows that the cluster lacks once all hosts replicate again.
     private double lostAfterRepair(List<Commit> commits) {
         site.repair();
         Set<Long> stored =
-                site.sql(site.awaitReplication(), Site.APP, "SELECT n FROM written")
-                        .orThrow()
-                        .output()
+                site.awaitReplicatedRows("SELECT n FROM written ORDER BY n")
                         .lines()
                         .map(Long::valueOf)
                         .collect(Collectors.toSet());

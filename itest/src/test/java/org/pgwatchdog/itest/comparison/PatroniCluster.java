@@ -42,8 +42,8 @@ final class PatroniCluster implements Product {
             postgresql:
               listen: '*:5432'
               connect_address: '%2$s:5432'
-              data_dir: /var/lib/postgresql/15/patroni
-              bin_dir: /usr/lib/postgresql/15/bin
+              data_dir: /var/lib/postgresql/17/patroni
+              bin_dir: /usr/lib/postgresql/17/bin
               use_unix_socket: true
               parameters:
                 unix_socket_directories: /var/run/postgresql
@@ -106,7 +106,7 @@ final class PatroniCluster implements Product {
                 KEEPALIVED.formatted(100 - host, site.network().vip()));
         site.shell(
                 host,
-                "pg_dropcluster 15 main; systemctl enable --now --no-block etcd patroni haproxy keepalived");
+                "pg_dropcluster 17 main; systemctl enable --now --no-block etcd patroni haproxy keepalived");
     }
 
     private static String forAll(String separator, IntFunction<String> text) {
@@ -121,7 +121,8 @@ final class PatroniCluster implements Product {
     @Override
     public Optional<String> problem(SystemdHost primary) {
         String members = primary.run("sh", "-c", CONTROL + "list").output();
-        long running = members.lines().filter(line -> line.contains(" running ")).count();
+        long running =
+                members.lines().filter(line -> line.matches(".* (running|streaming) .*")).count();
         return running == Site.ALL.size() && members.contains("Sync Standby")
                 ? Optional.empty()
                 : Optional.of(members);

@@ -19,7 +19,7 @@ record ReadmeCluster(Path deb, boolean isSynchronous) implements Product {
         // Each host gets a database of its own, on the default port even if this machine uses that
         // port.
         site.shell(
-                host, "pg_dropcluster 15 main; pg_createcluster 15 main; systemctl daemon-reload");
+                host, "pg_dropcluster 17 main; pg_createcluster 17 main; systemctl daemon-reload");
         // Debian's packages enable these units, but a test host begins without any.
         site.shell(host, "systemctl enable --now postgresql pgpool2");
         for (String line : new ManualPage("../README.md").linesAfter("**A new cluster**")) {

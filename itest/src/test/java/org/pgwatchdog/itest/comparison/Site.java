@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -144,13 +145,27 @@ final class Site implements AutoCloseable {
         return network.holders().iterator().next();
     }
 
-    /// Waits until two standbys stream from the only primary, and returns its host.
-    int awaitReplication() {
-        String standbys = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'";
-        return awaitPrimary(primary ->
-                Optional.of(sql(primary, "postgres", standbys).output().strip())
-                        .filter(count -> !count.equals("2"))
-                        .map(count -> "streaming standbys: " + count));
+    /// Waits until there is one primary and all three servers give the same answer to a query in the application's database, and
+    /// returns that answer.
+    ///
+    /// The primary's own word is not enough. A former primary that has just been resumed is not in recovery yet, and still lists its
+    /// standbys as streaming. It would be taken for the primary whenever its successor fails to answer.
+    String awaitReplicatedRows(String query) {
+        AtomicReference<String> agreed = new AtomicReference<>("");
+        awaitPrimary(primary -> {
+            Command rows = sql(primary, APP, query);
+            agreed.set(rows.output());
+            return allBut(primary).stream()
+                    .filter(host -> {
+                        Command copy = sql(host, APP, query);
+                        return !rows.succeeded()
+                                || !copy.succeeded()
+                                || !copy.output().equals(rows.output());
+                    })
+                    .findFirst()
+                    .map(host -> name(host) + " does not have the rows of " + name(primary));
+        });
+        return agreed.get();
     }
 
     /// Waits until the cluster could survive the next fault, and returns the host of the primary.
