@@ -87,6 +87,10 @@
     <!-- Tests of what changes seldom, which ./test night adds. -->
     <test.excluded>night</test.excluded>
     <skipTests>false</skipTests>
+    <!-- True in the profile built. -->
+    <already.built>false</already.built>
+    <!-- How often a failed unit test is repeated. ./test names each test that passes only then. -->
+    <test.repeats>1</test.repeats>
     <!-- The machines of tests live for seconds: optimising them costs more than it brings. A module that computes has 4. -->
     <test.compilers>1</test.compilers>
     <test.argLine>@{argLine} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:TieredStopAtLevel=${test.compilers} -XX:+UseSerialGC -Xmx1g -Duser.language=en -Duser.country=US</test.argLine>
@@ -178,9 +182,8 @@
             <forkCount>${test.forks}</forkCount>
             <runOrder>${test.order}</runOrder>
             <excludedGroups>${test.excluded}</excludedGroups>
-            <!-- Many use real sockets, processes and namespaces, on a machine that others load too. One that passes
-                 only when repeated is listed as a flake at the end of its module; look at each of them. -->
-            <rerunFailingTestsCount>1</rerunFailingTestsCount>
+            <!-- Many use real sockets, processes and namespaces, on a machine that others load too. -->
+            <rerunFailingTestsCount>${test.repeats}</rerunFailingTestsCount>
             <!-- The containers of tests end by themselves: Testcontainers needs no container that ends them. -->
             <environmentVariables>
               <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
@@ -335,6 +338,23 @@
            clusters, namespaces, native programs, databases, and what the simulator and the fuzzers play for long. -->
       <id>quick</id>
       <build>
+        <!-- Error Prone takes most of the time of a build, so it is left out. In a directory of its own, so that a checked
+             build never takes these classes for its own. ArchUnit recognizes tests by a path with target/test-classes. -->
+        <directory>${project.basedir}/target/quick/target</directory>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths combine.self="override"/>
+              <compilerArgs combine.self="override">
+                <arg>-Xlint:all,-missing-explicit-ctor</arg>
+                <arg>${lint.extra}</arg>
+                <arg>-Werror</arg>
+                <arg>-proc:none</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+        </plugins>
         <pluginManagement>
           <plugins>
             <plugin>
@@ -364,10 +384,24 @@
                   <exclude>**/daemon/loop/SimulatedFlightsTest.java</exclude>
                   <exclude>**/daemon/peer/HostilePeerTest.java</exclude>
                   <exclude>**/database/PrimaryFence*Test.java</exclude>
+                  <exclude>**/replication/ArchiveBacklogTest.java</exclude>
+                  <exclude>**/replication/BaseBackupTest.java</exclude>
+                  <exclude>**/replication/ChangedSettingsTest.java</exclude>
+                  <exclude>**/replication/CommitSettingsTest.java</exclude>
                   <exclude>**/replication/FailoverTest.java</exclude>
+                  <exclude>**/replication/FailoverPriorityTest.java</exclude>
+                  <exclude>**/replication/LeavingTest.java</exclude>
+                  <exclude>**/replication/LossLimitTest.java</exclude>
+                  <exclude>**/replication/PrimaryComparisonTest.java</exclude>
                   <exclude>**/replication/RestoredServerTest.java</exclude>
+                  <exclude>**/replication/RewindTest.java</exclude>
+                  <exclude>**/replication/RollingRestartTest.java</exclude>
+                  <exclude>**/replication/ServerReadinessTest.java</exclude>
                   <exclude>**/replication/SessionDefaultsTest.java</exclude>
+                  <exclude>**/replication/SwitchoverTest.java</exclude>
+                  <exclude>**/replication/SynchronousReplicationTest.java</exclude>
                   <exclude>**/replication/TroublesTest.java</exclude>
+                  <exclude>**/replication/VolumesTest.java</exclude>
                   <exclude>**/lifecheck/LifecheckTest.java</exclude>
                   <exclude>**/lifecheck/probe/QueryProbeTest.java</exclude>
                   <exclude>**/session/FailureKindTest.java</exclude>
@@ -387,6 +421,29 @@
             </plugin>
           </plugins>
         </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- Tests the classes of an earlier build and writes none, so that ./test can run two Mavens side by side. -->
+      <id>built</id>
+      <properties>
+        <already.built>true</already.built>
+        <maven.main.skip>true</maven.main.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
+            <configuration><skip>true</skip></configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution><id>default-resources</id><phase>none</phase></execution>
+              <execution><id>default-testResources</id><phase>none</phase></execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
     </profile>
     <profile>

@@ -12,6 +12,8 @@
   <description>Acts on the PostgreSQL servers of this host: suspends, ends, starts, rewinds and copies them.</description>
 
   <properties>
+    <!-- A repetition could hide a primary that was not fenced. -->
+    <test.repeats>0</test.repeats>
     <module.descriptor.phase>package</module.descriptor.phase>
     <!-- The module calls the C library; tests run on the module path. They log in to servers, which the module does not. -->
     <argLine>--enable-native-access=org.pgwatchdog.command --add-modules=java.sql --add-reads=org.pgwatchdog.database=java.sql</argLine>

@@ -34,7 +34,7 @@
       <plugin>
         <!-- Also where tests are left out (profile program): modules that use the archive below must find it. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
-        <executions><execution><id>default-testCompile</id><configuration><skip>false</skip></configuration></execution></executions>
+        <executions><execution><id>default-testCompile</id><configuration><skip>${already.built}</skip></configuration></execution></executions>
       </plugin>
       <plugin>
         <!-- The PostgreSQL servers and free ports of tests (package testing), for the other modules. -->

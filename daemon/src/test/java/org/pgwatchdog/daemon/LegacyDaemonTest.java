@@ -22,6 +22,9 @@ import org.pgwatchdog.daemon.loop.Replay;
 
 /// Whole nodes of the older generation: the first end-to-end path.
 class LegacyDaemonTest {
+    /// `./test` accepts no repetition of a test that has failed with this description.
+    private static final String ONE_HOLDER = "SAFETY: exactly one node has the virtual IP";
+
     @TempDir Path directory;
 
     private LegacyDaemons nodes;
@@ -41,7 +44,7 @@ class LegacyDaemonTest {
         Daemon zero = nodes.start(0);
         nodes.start(1);
         nodes.start(2);
-        await().atMost(LIMIT).until(() -> nodes.holders() == 1);
+        await(ONE_HOLDER).atMost(LIMIT).until(() -> nodes.holders() == 1);
         await().atMost(LIMIT)
                 .until(() ->
                         nodes.roleOf(1).equals("standby") && nodes.roleOf(2).equals("standby"));
@@ -61,7 +64,7 @@ class LegacyDaemonTest {
         await().atMost(LIMIT).until(() -> nodes.holdsVip(1) || nodes.holdsVip(2));
         int successor = nodes.holdsVip(1) ? 1 : 2;
         await().atMost(LIMIT).until(() -> nodes.roleOf(3 - successor).equals("standby"));
-        assertThat(nodes.holders()).isEqualTo(1);
+        assertThat(nodes.holders()).as(ONE_HOLDER).isEqualTo(1);
     }
 
     @Test
@@ -78,16 +81,16 @@ class LegacyDaemonTest {
 
         ControlAnswer answer = nodes.ask(old, new ControlRequest.Switchover(OptionalInt.empty()));
         assertThat(answer.done()).as(answer.text()).isTrue();
-        await().atMost(LIMIT).until(() -> nodes.holders() == 1 && !nodes.holdsVip(old));
+        await(ONE_HOLDER).atMost(LIMIT).until(() -> nodes.holders() == 1 && !nodes.holdsVip(old));
         await().atMost(LIMIT).until(() -> nodes.roleOf(old).equals("standby"));
-        assertThat(nodes.holders()).isEqualTo(1);
+        assertThat(nodes.holders()).as(ONE_HOLDER).isEqualTo(1);
     }
 
     @Test
     void dumpPagesAndFiguresWorkAsInTheNewerGeneration() throws Exception {
         nodes.start(0);
         nodes.start(1);
-        await().atMost(LIMIT).until(() -> nodes.holders() == 1);
+        await(ONE_HOLDER).atMost(LIMIT).until(() -> nodes.holders() == 1);
         int active = nodes.holdsVip(0) ? 0 : 1;
         assertThat(nodes.http(active, "/leader").statusCode()).isEqualTo(200);
         assertThat(nodes.http(1 - active, "/leader").statusCode()).isEqualTo(503);
@@ -109,7 +112,7 @@ class LegacyDaemonTest {
         Daemon first = nodes.start(0);
         nodes.useModernNames();
         List<Daemon> daemons = List.of(first, nodes.start(1));
-        await().atMost(LIMIT).until(() -> nodes.holders() == 1);
+        await(ONE_HOLDER).atMost(LIMIT).until(() -> nodes.holders() == 1);
         int old = nodes.holdsVip(0) ? 0 : 1;
         int next = 1 - old;
         await().atMost(LIMIT).until(() -> nodes.roleOf(next).equals("standby"));
