@@ -1,0 +1,53 @@
+name: test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    name: ${{ github.event_name == 'schedule' && 'night' || 'ci' }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 90 }}
+    # The tests are written for Debian 12. They create namespaces and control groups, and boot systemd in them.
+    container:
+      image: debian:12
+      options: --privileged --cgroupns=host --init --shm-size=4g
+    steps:
+      - name: Install what the next steps need
+        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git procps
+      - uses: actions/checkout@v4
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      # The test of the major upgrade installs PostgreSQL 18 with it.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      # Git refuses a checkout that belongs to another user, and the build reads the time of the last commit.
+      - name: Take over the checkout
+        run: chown -R root:root .
+      - name: Run the tests of CI
+        if: github.event_name != 'schedule'
+        run: .ci/run
+      - name: Run the night tests
+        if: github.event_name == 'schedule'
+        run: ./test night -Ditest.required=true
+      - name: Keep the logs and reports
+        if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-logs
+          path: |
+            itest/target/itest-logs
+            */target/surefire-reports
+            itest/target/failsafe-reports
