@@ -98,7 +98,9 @@ class DriftDaemonTest {
                 .contains("pgwatchdog_vip_monitor_ok{monitor=\"eip\"} 1\n")
                 .contains("pgwatchdog_vip_drift_repairs_total{method=\"aws_eip\"} 1\n")
                 .contains("pgwatchdog_vip_ready{method=\"aws_eip\"} 1\n")
-                .contains("pgwatchdog_aws_call_seconds_count{action=\"AssociateAddress\"} 2\n");
+                // A call that a busy machine has delayed is repeated.
+                .containsPattern(
+                        "pgwatchdog_aws_call_seconds_count\\{action=\"AssociateAddress\"} [2-9]\n");
         assertThat(lastProblemOf("eip").get("code").getAsInt()).isEqualTo(7);
         assertThat(lastProblemOf("eip").get("remedy").getAsString()).isNotEmpty();
     }

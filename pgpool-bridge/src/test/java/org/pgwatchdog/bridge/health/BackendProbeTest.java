@@ -157,7 +157,8 @@ class BackendProbeTest {
                 IntStream.range(0, 10)
                         .mapToObj(_ ->
                                 CompletableFuture.supplyAsync(
-                                        () -> ask("trusting", ""), Thread::startVirtualThread))
+                                        () -> ask("trusting", ""),
+                                        Thread.ofPlatform().daemon()::start))
                         .toList();
         for (CompletableFuture<ProbeOutcome> outcome : outcomes) {
             assertThat(outcome).succeedsWithin(LIMIT.multipliedBy(2)).isEqualTo(PRIMARY);
