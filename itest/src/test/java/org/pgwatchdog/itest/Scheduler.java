@@ -2,23 +2,30 @@ package org.pgwatchdog.itest;
 
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.pgwatchdog.itest.cluster.BuiltPackages;
 import org.pgwatchdog.itest.net.Await;
 
-/// Limits how many test classes run at the same time, and decides their order from their [Turn]s.
+/// Decides when each test class begins, from its [Turn] and the load of the machine. An overloaded machine gains no time, and
+/// makes healthy clusters fail over. Therefore only a few classes always run, and more begin while there is CPU time to spare.
 ///
 /// JUnit gives each class a thread at once, and the class waits here. This is an execution condition, so that the wait does not
-/// count as time of the class. The properties `itest.parallel.databases` and `itest.parallel.others` are the limits.
+/// count as time of the class.
 final class Scheduler implements ExecutionCondition {
     private static final Lane DATABASES =
-            new Lane(Integer.getInteger("itest.parallel.databases", 3));
-    private static final Lane OTHERS = new Lane(Integer.getInteger("itest.parallel.others", 3));
+            new Lane(1, Integer.getInteger("itest.parallel.databases", 3));
+    private static final Lane OTHERS = new Lane(2, Integer.getInteger("itest.parallel.others", 5));
+
+    /// Spare time goes to the first of these that can use it. The classes with databases take longer in all.
+    private static final List<Lane> LANES = List.of(DATABASES, OTHERS);
 
     private static final ExtensionContext.Namespace PLACES =
             ExtensionContext.Namespace.create(Scheduler.class);
@@ -26,64 +33,78 @@ final class Scheduler implements ExecutionCondition {
     /// The time in which all classes of a run arrive.
     private static final Duration ARRIVAL = Duration.ofSeconds(2);
 
-    private record Request(String name, int minutes) {}
+    private static boolean dispatching;
+
+    private record Request(String name, int minutes, Semaphore admitted) {}
 
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
-        if (TestEnvironment.obstacles().isEmpty()
-                && context.getParent().equals(Optional.of(context.getRoot()))) {
+        boolean isClass = context.getParent().equals(Optional.of(context.getRoot()));
+        if (isClass && TestEnvironment.obstacles().isEmpty()) {
+            prepare();
             Class<?> test = context.getRequiredTestClass();
             Optional<Turn> turn = Optional.ofNullable(test.getAnnotation(Turn.class));
             Lane lane = turn.filter(Turn::databases).isPresent() ? DATABASES : OTHERS;
+            var request =
+                    new Request(
+                            test.getName(), turn.map(Turn::minutes).orElse(1), new Semaphore(0));
+            lane.waiting.add(request);
+            request.admitted().acquireUninterruptibly();
             // JUnit closes the stored value when the class has ended.
-            AutoCloseable place =
-                    lane.enter(new Request(test.getName(), turn.map(Turn::minutes).orElse(1)));
-            context.getStore(PLACES).put(lane, place);
-            if (System.getProperty("pgwatchdog.launcher") == null) {
-                BuiltPackages.build();
-            }
+            context.getStore(PLACES).put(lane, (AutoCloseable) lane.running::decrementAndGet);
         }
         return ConditionEvaluationResult.enabled("it is this class's turn");
     }
 
+    private static synchronized void prepare() {
+        if (System.getProperty("pgwatchdog.launcher") == null) {
+            BuiltPackages.build();
+        }
+        if (!dispatching) {
+            dispatching = true;
+            Thread.ofPlatform().daemon().name("scheduler").start(Scheduler::dispatch);
+        }
+    }
+
+    private static void dispatch() {
+        Await.elapse(ARRIVAL);
+        var load = new MachineLoad();
+        while (true) {
+            for (Lane lane : LANES) {
+                if (lane.admit(load.hasRoom())) {
+                    load.reset();
+                }
+            }
+            Await.elapse(MachineLoad.PERIOD);
+            load.sample();
+        }
+    }
+
     private static final class Lane {
         private final Queue<Request> waiting =
-                new PriorityQueue<>(
+                new PriorityBlockingQueue<>(
+                        1,
                         Comparator.comparingInt(Request::minutes)
                                 .reversed()
                                 .thenComparing(Request::name));
-        private int free;
+        private final AtomicInteger running = new AtomicInteger();
+        private final int always;
+        private final int most;
 
-        Lane(int places) {
-            free = places;
+        /// @param always how many classes run whatever the load is
+        Lane(int always, int most) {
+            this.always = Math.min(always, most);
+            this.most = most;
         }
 
-        AutoCloseable enter(Request request) {
-            synchronized (this) {
-                waiting.add(request);
+        /// Lets the next class begin if there is a place for it.
+        boolean admit(boolean hasRoom) {
+            if (waiting.isEmpty() || running.get() >= (hasRoom ? most : always)) {
+                return false;
             }
-            Await.elapse(ARRIVAL);
-            take(request);
-            return this::leave;
-        }
-
-        private synchronized void take(Request request) {
-            while (free == 0 || !request.equals(waiting.peek())) {
-                try {
-                    wait();
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                    throw new IllegalStateException("interrupted while waiting for a turn", e);
-                }
-            }
-            waiting.remove();
-            free--;
-            notifyAll();
-        }
-
-        private synchronized void leave() {
-            free++;
-            notifyAll();
+            running.incrementAndGet();
+            waiting.remove().admitted().release();
+            return true;
         }
     }
 }

@@ -51,10 +51,11 @@ public final class Netns implements AutoCloseable {
         return address;
     }
 
-    /// Starts a program on this host with both its outputs appended to `log`.
+    /// Starts a program on this host with both its outputs appended to `log`. It gets a session of its own, as a service does. The
+    /// kernel divides CPU time among sessions, so it would otherwise share one part with Maven and all tests.
     public Process start(Path log, Map<String, String> environment, List<String> words) {
         ProcessBuilder builder =
-                new ProcessBuilder(inHere(prepend(List.of("unshare", "--ipc"), words)));
+                new ProcessBuilder(inHere(prepend(List.of("setsid", "unshare", "--ipc"), words)));
         builder.environment().putAll(environment);
         builder.redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
