@@ -1,11 +1,11 @@
 #!/bin/sh
 # Types commands of the README as somebody does who has just cloned the source tree: no built file, no file in the
-# home, no temporary file. FirstCommandIT runs it as root in namespaces of its own (mount, pid, ipc).
+# home, no temporary file. FirstCommandsIT runs it as root in namespaces of its own (mount, pid, ipc).
 #
 # $1: the source tree; $2: Maven's repository, which is shared, because downloads are not what is tested; $3: root or
-# newcomer; $4: what hides what a new machine lacks, as words of this script; $5 ...: the commands.
+# newcomer; $4: how the machine differs from this one, as words of this script; $5 ...: the commands.
 set -eu
-tree=$1 repository=$2 user=$3 lacks=$4
+tree=$1 repository=$2 user=$3 variations=$4
 shift 4
 
 # First, because /home, /root or /tmp may have the tree and the repository.
@@ -15,10 +15,11 @@ mkdir /mnt/upper /mnt/work /mnt/repository /mnt/home /mnt/home/pgwatchdog
 mount -t overlay -o "metacopy=on,lowerdir=$repository,upperdir=/mnt/upper,workdir=/mnt/work" newcomer /mnt/repository
 tar -C "$tree" --exclude=target --exclude=./.git --exclude=./bench/output -cf - . | tar -C /mnt/home/pgwatchdog -xf -
 
-for word in $lacks; do
+for word in $variations; do
     case $word in
         postgresql) mount -t tmpfs newcomer /usr/lib/postgresql ;;
         exec) executable=noexec ;;
+        built) tar -C "$tree" -cf - daemon/target/pgwatchdog-program.jar daemon/target/lib | tar -C /mnt/home/pgwatchdog -xf - ;;
     esac
 done
 mount -t tmpfs -o "mode=1777,${executable:-exec}" newcomer /tmp

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.pgwatchdog.itest.net.Command;
+import org.pgwatchdog.itest.net.Safety;
 
 /// The README's first commands, typed word for word as on a new machine: a source tree in which nothing was
 /// built, an empty home, an empty temporary directory (`newcomer/type.sh`). On a machine that does nothing
@@ -47,12 +48,14 @@ class FirstCommandsIT {
         assertThat(sums.getFirst()).isLessThan(FIRST_COMMAND_MAX_TIMES * second);
     }
 
-    /// There, as on many servers, no program may be run in `/tmp`.
+    /// There, as on many servers, no program may be run in `/tmp`. The other test builds the program, so this one gets it built.
     @Test
     void rootOnAServer() throws IOException {
-        String shown = typed("root", "exec", demonstrations());
+        String shown = typed("root", "exec built", demonstrations());
 
-        assertThat(shown).contains("/usr/lib/postgresql/15/bin/initdb");
+        assertThat(shown)
+                .contains("/usr/lib/postgresql/15/bin/initdb")
+                .doesNotContain("building it first");
         assertTakeovers(shown);
     }
 
@@ -90,7 +93,7 @@ class FirstCommandsIT {
         return commands;
     }
 
-    private static String typed(String user, String lacks, List<String> commands) {
+    private static String typed(String user, String variations, List<String> commands) {
         Path repository = Path.of(System.getProperty("itest.repository"));
         List<String> words =
                 new ArrayList<>(
@@ -107,10 +110,11 @@ class FirstCommandsIT {
                                 TREE.toString(),
                                 repository.toString(),
                                 user,
-                                lacks));
+                                variations));
         words.addAll(commands);
         Command typed = Command.run(LIMIT, words);
         System.out.println(typed.output());
+        assertThat(typed.output()).as(Safety.ROWS).doesNotContain("acknowledged rows are missing");
         assertThat(typed.exit()).as(typed.output() + typed.errors()).isZero();
         assertThat(typed.output()).doesNotContain("left behind");
         return typed.output();
