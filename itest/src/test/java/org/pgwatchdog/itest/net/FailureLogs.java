@@ -15,7 +15,9 @@ public final class FailureLogs {
     /// Writes a file there, and returns its path.
     public static Path keep(String name, String text) {
         try {
-            return Files.writeString(Files.createDirectories(DIRECTORY).resolve(name), text);
+            Path file = DIRECTORY.resolve(name);
+            Files.createDirectories(file.getParent());
+            return Files.writeString(file, text);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -202,8 +202,7 @@ public final class SystemdHost implements AutoCloseable {
 
     /// Ends everything at once, as if the power went. Addresses stay where they are.
     ///
-    /// If pgwatchdog has exited although the test did not ask for it, the journal is kept and the test fails when it closes the
-    /// network.
+    /// The journal is kept. If pgwatchdog has exited although the test did not ask for it, the test fails when it closes the network.
     @Override
     public void close() {
         if (closed.getAndSet(true)) {
@@ -219,8 +218,8 @@ public final class SystemdHost implements AutoCloseable {
                 namespaces.destroyForcibly();
                 group.close();
             }
+            Path kept = FailureLogs.keep("journals/" + journal.name() + ".log", journal.text());
             if (!exits.isEmpty()) {
-                Path kept = FailureLogs.keep(journal.name() + ".log", journal.text());
                 host.reportIncident(Safety.DAEMON_RUNS + ", but found " + exits + "; see " + kept);
             }
         }
