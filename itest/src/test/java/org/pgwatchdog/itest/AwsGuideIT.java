@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.awsstandin.AwsStandIn;
@@ -28,6 +29,7 @@ import org.pgwatchdog.itest.systemd.OperatorHosts;
 
 /// The set-up of `docs/aws.md`, typed word for word on three new Debian hosts in the stand-in for AWS. Only the ids are
 /// filled in, and the endpoints added.
+@Tag("night")
 @RequiresSystemd
 @Turn(databases = true, minutes = 4)
 class AwsGuideIT {

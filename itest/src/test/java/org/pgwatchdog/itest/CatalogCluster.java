@@ -1,5 +1,6 @@
 package org.pgwatchdog.itest;
 
+import static org.pgwatchdog.itest.InstalledCluster.HTTP_PORT;
 import static org.pgwatchdog.itest.InstalledCluster.STEP;
 
 import com.google.gson.Gson;
@@ -21,8 +22,6 @@ import org.pgwatchdog.itest.net.Safety;
 
 /// The README's cluster with an application, to which the rows of the [ChangeCatalog] are applied one after the other.
 final class CatalogCluster implements AutoCloseable {
-    private static final int HTTP_PORT = 9900;
-
     /// Hosts by the roles that they had when the row began.
     enum Hosts {
         PRIMARY(0, 1),
@@ -51,13 +50,6 @@ final class CatalogCluster implements AutoCloseable {
     /// Creates the cluster and the application's database.
     void install() {
         installed.createAsInTheReadme();
-        sh(
-                Hosts.ALL,
-                """
-                echo "http_listen = '127.0.0.1:%d'" >>/etc/pgwatchdog/pgwatchdog.conf
-                systemctl restart pgwatchdog
-                """
-                        .formatted(HTTP_PORT));
         awaitHealth();
         sql("CREATE USER app PASSWORD 'secret'");
         sql("CREATE DATABASE app OWNER app");

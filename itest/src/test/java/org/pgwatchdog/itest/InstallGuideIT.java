@@ -10,9 +10,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.pgwatchdog.itest.cluster.BuiltPackages;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
@@ -22,8 +24,10 @@ import org.pgwatchdog.itest.systemd.OperatorHosts;
 
 /// `docs/install.md`, typed word for word on three new Debian hosts with native watchdogs: one gets the package, one the
 /// archive, one the container. Each step works on what the one before left. [PackageIT] has the RPM package.
+@Tag("night")
 @RequiresSystemd
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(Steps.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Turn(databases = true, minutes = 6)
 class InstallGuideIT {

@@ -1,24 +1,25 @@
 package org.pgwatchdog.itest;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.itest.cluster.BuiltPackages;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Layout;
+import org.pgwatchdog.itest.net.LocalHttp;
 import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.net.TestHosts;
 import org.pgwatchdog.itest.net.WorkingDirectory;
@@ -40,7 +41,12 @@ final class InstalledCluster implements AutoCloseable {
 
     private static final Path THIS_SYSTEM = Path.of("/");
 
-    private static final Pattern PRIMARY = Pattern.compile("\n(\\d) +pg.:5432 +up +primary");
+    /// The default port of `http_listen`.
+    static final int HTTP_PORT = 9900;
+
+    /// The troubles of a server that runs, but does not do its work.
+    private static final Set<String> HALTED =
+            Set.of("commits-wait", "wal-stalled", "ahead-of-primary", "replay-paused");
 
     private final TestHosts network;
     private final Path root;
@@ -50,7 +56,9 @@ final class InstalledCluster implements AutoCloseable {
 
     private Optional<WorkingDirectory> disks = Optional.empty();
 
-    /// The host on which `pgwatchdog status` is run.
+    private int doctorRuns;
+
+    /// The host that is asked for the status.
     private int observer = 1;
 
     /// The backends that [#awaitCluster] expects.
@@ -235,31 +243,66 @@ final class InstalledCluster implements AutoCloseable {
         return machine(observer).run("pgwatchdog", "status").output();
     }
 
+    /// The backends as the observing host sees them; empty if it does not answer. This starts no process, unlike [#status].
+    private List<Status.Backend> backendsSeen() {
+        return LocalHttp.get(machine(observer).host(), HTTP_PORT, "/status", Duration.ofSeconds(10))
+                .map(text -> Status.of(JsonParser.parseString(text)).backends())
+                .orElse(List.of());
+    }
+
+    private Optional<Integer> primarySeen() {
+        return backendsSeen().stream()
+                .filter(backend -> backend.isAttached() && backend.isPrimary())
+                .map(Status.Backend::id)
+                .findFirst();
+    }
+
     int primary() {
-        String status = status();
-        Matcher line = PRIMARY.matcher(status);
-        assertThat(line.find()).as(status).isTrue();
-        return Integer.parseInt(line.group(1));
+        return primarySeen().orElseThrow(() -> new AssertionError("no primary:\n" + status()));
     }
 
     /// Waits until this backend is the primary, and all others are attached and stream from it.
     void awaitCluster(int primary) {
-        String standby = "standby +\\d+ +follows " + primary + "[ ,][^\n]*pgwatchdog_";
-        awaitStatus(status ->
-                backends.stream()
-                        .map(id ->
-                                "(?s).*\n%d +pg.:5432 +up +%s.*"
-                                        .formatted(
-                                                id,
-                                                id == primary
-                                                        ? "primary +\\d+ +writes"
-                                                        : standby + id))
-                        .allMatch(status::matches));
+        await(
+                "a cluster with the primary " + primary,
+                () -> {
+                    List<Status.Backend> seen = backendsSeen();
+                    List<Integer> working =
+                            seen.stream()
+                                    .filter(backend -> works(backend, primary))
+                                    .map(Status.Backend::id)
+                                    .toList();
+                    return working.containsAll(backends)
+                            ? Optional.empty()
+                            : Optional.of(seen.toString());
+                });
+    }
+
+    private static boolean works(Status.Backend backend, int primary) {
+        Status.Replication known = backend.replication();
+        if (known == null
+                || !backend.isAttached()
+                || backend.isPrimary() != (backend.id() == primary)
+                || backend.trouble()
+                        .filter(trouble -> HALTED.contains(trouble.code()))
+                        .isPresent()) {
+            return false;
+        }
+        return backend.isPrimary()
+                ? known.state().equals("primary")
+                : known.streaming()
+                        && Objects.equals(known.follows(), primary)
+                        && Objects.equals(known.slot(), "pgwatchdog_" + backend.id());
     }
 
     /// Waits until another backend than this one is the primary.
     void awaitSuccessorOf(int old) {
-        awaitStatus(status -> status.matches("(?s).*\n[^" + old + "] +pg.:5432 +up +primary .*"));
+        await(
+                "a successor of backend " + old,
+                () ->
+                        primarySeen().filter(id -> id != old).isPresent()
+                                ? Optional.empty()
+                                : Optional.of("none yet"));
     }
 
     void awaitStatus(Predicate<String> condition) {
@@ -276,7 +319,8 @@ final class InstalledCluster implements AutoCloseable {
                     Safety.severalHolders(network.holders())
                             .or(() -> Safety.severalPrimaries(writableServers()))
                             .orElse("");
-            throw new AssertionError(e.getMessage() + "\n" + violation + logs(), e);
+            throw new AssertionError(
+                    e.getMessage() + "\n" + violation + "\n" + status() + logs(), e);
         }
     }
 
@@ -297,12 +341,14 @@ final class InstalledCluster implements AutoCloseable {
         return machine(id).type(STEP, "pgwatchdog doctor").output();
     }
 
-    /// Waits until `doctor` has neither a warning nor a failure on the host of any backend.
+    /// Waits until `doctor` has neither a warning nor a failure. It is expensive, so the hosts take turns from call to call. The night
+    /// tests run it on all of them.
     void awaitCleanDoctor() {
-        for (int id : backends) {
+        int next = backends.get(doctorRuns++ % backends.size());
+        for (int id : TestEnvironment.isNight() ? backends : List.of(next)) {
             Await.until(
                     "a clean doctor on pg" + (id + 1),
-                    Duration.ofSeconds(90),
+                    STEP,
                     () ->
                             Optional.of(machine(id).type(STEP, "pgwatchdog doctor"))
                                     .filter(doctor -> !isClean(doctor))

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.pgwatchdog.itest.cluster.BuiltPackages;
 import org.pgwatchdog.itest.cluster.NativeRelease;
 import org.pgwatchdog.itest.net.Await;
@@ -32,6 +33,7 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 /// its unit where RHEL has them.
 @RequiresSystemd
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(Steps.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Turn(minutes = 5)
 class PackageIT {

@@ -9,15 +9,18 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The README's cluster with a writing client, for tests that type the procedures of the manual. Each test continues with the
 /// cluster that the previous one has left.
 @RequiresSystemd
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(Steps.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 abstract class ProcedureScenario {
     InstalledCluster cluster;
     WritingClient client;
+    private boolean wasSound = true;
 
     @BeforeAll
     final void createCluster() throws IOException {
@@ -28,7 +31,13 @@ abstract class ProcedureScenario {
 
     @AfterEach
     final void clusterIsSound() {
-        client.assertClusterIsSound();
+        // It remains false after a failure, so that the later steps do not wait for the cluster
+        // again.
+        if (wasSound) {
+            wasSound = false;
+            client.assertClusterIsSound();
+            wasSound = true;
+        }
     }
 
     @AfterAll

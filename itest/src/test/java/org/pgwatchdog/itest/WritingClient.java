@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Safety;
@@ -13,7 +14,8 @@ import org.pgwatchdog.itest.net.Safety;
 /// An application that inserts numbered rows into the table `written` through the virtual IP of an [InstalledCluster], each
 /// on a new connection, and remembers which ones were acknowledged.
 final class WritingClient implements AutoCloseable {
-    private static final Duration PAUSE = Duration.ofMillis(400);
+    /// A login costs more than all else that an idle cluster does. The pause is short only while the test waits for a row.
+    private static final Duration PAUSE = Duration.ofMillis(1200);
 
     private final InstalledCluster cluster;
     private final List<String> acknowledged = new CopyOnWriteArrayList<>();
@@ -51,7 +53,7 @@ final class WritingClient implements AutoCloseable {
             } else {
                 errors.add(result.errors().strip());
             }
-            Await.elapse(PAUSE);
+            LockSupport.parkNanos(PAUSE.toNanos());
         }
     }
 
@@ -60,10 +62,13 @@ final class WritingClient implements AutoCloseable {
         int before = acknowledged.size();
         cluster.await(
                 "a write through the virtual IP",
-                () ->
-                        acknowledged.size() > before + 1
-                                ? Optional.empty()
-                                : Optional.of(errors.reversed().stream().findFirst().orElse("")));
+                () -> {
+                    if (acknowledged.size() > before + 1) {
+                        return Optional.empty();
+                    }
+                    LockSupport.unpark(thread);
+                    return Optional.of(errors.reversed().stream().findFirst().orElse(""));
+                });
     }
 
     /// The numbers of the acknowledged rows, the oldest first.
