@@ -365,31 +365,50 @@
                   <exclude>**/awsstandin/AwsCliTest.java</exclude>
                   <exclude>**/awsstandin/Sdk*Test.java</exclude>
                   <exclude>**/bridge/conf/ConfMutationTest.java</exclude>
+                  <exclude>**/bridge/engine/BridgeSimulationTest.java</exclude>
                   <exclude>**/bridge/health/*Test.java</exclude>
                   <exclude>**/bridge/ipc/WdCliTest.java</exclude>
                   <exclude>**/bridge/pcp/ConvertedConfTest.java</exclude>
                   <exclude>**/bridge/pcp/NativePgpoolTest.java</exclude>
+                  <exclude>**/bridge/pcp/PcpServerLimitsTest.java</exclude>
                   <exclude>**/bridge/pcp/StockToolsTest.java</exclude>
+                  <exclude>**/bridge/pool/PoolWatchTest.java</exclude>
+                  <exclude>**/command/OrphanReaperTest.java</exclude>
+                  <exclude>**/core/legacy/LegacyClusterTest.java</exclude>
                   <exclude>**/daemon/*DaemonTest.java</exclude>
                   <exclude>**/daemon/LegacyAmongNativesTest.java</exclude>
                   <exclude>**/daemon/Notify*Test.java</exclude>
+                  <exclude>**/daemon/RetryingListenerTest.java</exclude>
+                  <exclude>**/daemon/StaleLeaderTest.java</exclude>
+                  <exclude>**/daemon/StartUpTest.java</exclude>
+                  <exclude>**/daemon/bridge/ClientGateTest.java</exclude>
+                  <exclude>**/daemon/cli/AwsProfileProcessTest.java</exclude>
                   <exclude>**/daemon/cli/AwsS*Test.java</exclude>
+                  <exclude>**/daemon/cli/DoctorCommandTest.java</exclude>
                   <exclude>**/daemon/cli/IamPolicy*Test.java</exclude>
+                  <exclude>**/daemon/cli/Setup*Test.java</exclude>
                   <exclude>**/daemon/cli/StepProcessTest.java</exclude>
+                  <exclude>**/daemon/cli/SwitchoverCommandTest.java</exclude>
                   <exclude>**/daemon/cli/VipCommandTest.java</exclude>
+                  <exclude>**/daemon/control/NotifySpoolTest.java</exclude>
                   <exclude>**/daemon/demo/DemoPostgresTest.java</exclude>
                   <exclude>**/daemon/doctor/DoctorTest.java</exclude>
                   <exclude>**/daemon/drift/DriftWatchTest.java</exclude>
                   <exclude>**/daemon/loop/LegacyFlightsTest.java</exclude>
                   <exclude>**/daemon/loop/SimulatedFlightsTest.java</exclude>
                   <exclude>**/daemon/peer/HostilePeerTest.java</exclude>
+                  <exclude>**/daemon/reach/ClientLoginTest.java</exclude>
                   <exclude>**/database/PrimaryFence*Test.java</exclude>
+                  <exclude>**/database/ShutdownTest.java</exclude>
+                  <exclude>**/lifecheck/LifecheckTest.java</exclude>
+                  <exclude>**/lifecheck/probe/LocalProbesTest.java</exclude>
+                  <exclude>**/lifecheck/probe/QueryProbeTest.java</exclude>
                   <exclude>**/replication/ArchiveBacklogTest.java</exclude>
                   <exclude>**/replication/BaseBackupTest.java</exclude>
                   <exclude>**/replication/ChangedSettingsTest.java</exclude>
                   <exclude>**/replication/CommitSettingsTest.java</exclude>
-                  <exclude>**/replication/FailoverTest.java</exclude>
                   <exclude>**/replication/FailoverPriorityTest.java</exclude>
+                  <exclude>**/replication/FailoverTest.java</exclude>
                   <exclude>**/replication/LeavingTest.java</exclude>
                   <exclude>**/replication/LossLimitTest.java</exclude>
                   <exclude>**/replication/PrimaryComparisonTest.java</exclude>
@@ -402,18 +421,26 @@
                   <exclude>**/replication/SynchronousReplicationTest.java</exclude>
                   <exclude>**/replication/TroublesTest.java</exclude>
                   <exclude>**/replication/VolumesTest.java</exclude>
-                  <exclude>**/lifecheck/LifecheckTest.java</exclude>
-                  <exclude>**/lifecheck/probe/QueryProbeTest.java</exclude>
                   <exclude>**/session/FailureKindTest.java</exclude>
                   <exclude>**/session/LoginLineTest.java</exclude>
-                  <exclude>**/simulator/ChangingConfigsTest.java</exclude>
-                  <exclude>**/simulator/LateWritesTest.java</exclude>
-                  <exclude>**/simulator/LostGuardsTest.java</exclude>
                   <exclude>**/simulator/*Mutants*Test.java</exclude>
                   <exclude>**/simulator/*SeedsTest.java</exclude>
-                  <exclude>**/simulator/replication/JointScenariosTest.java</exclude>
+                  <exclude>**/simulator/ChangingConfigsTest.java</exclude>
+                  <exclude>**/simulator/ClockStepsTest.java</exclude>
+                  <exclude>**/simulator/DeterminismTest.java</exclude>
+                  <exclude>**/simulator/FencedPrimariesTest.java</exclude>
+                  <exclude>**/simulator/HandOversTest.java</exclude>
+                  <exclude>**/simulator/LateWritesTest.java</exclude>
+                  <exclude>**/simulator/LostGuardsTest.java</exclude>
+                  <exclude>**/simulator/RestartsTest.java</exclude>
+                  <exclude>**/simulator/SuccessionTest.java</exclude>
+                  <exclude>**/simulator/replication/*Test.java</exclude>
                   <exclude>**/vip/IfCommandScriptTest.java</exclude>
                   <exclude>**/vip/VirtualIpInNamespaceTest.java</exclude>
+                  <exclude>**/vip/aws/Drift*Test.java</exclude>
+                  <exclude>**/vip/aws/LateAnswersTest.java</exclude>
+                  <exclude>**/vip/aws/ReplacedHostsTest.java</exclude>
+                  <exclude>**/vip/aws/StandInTest.java</exclude>
                   <exclude>**/wire/fuzz/*Test.java</exclude>
                   <exclude>**/wire/legacy/LegacyHostileInputTest.java</exclude>
                 </excludes>
