@@ -90,6 +90,16 @@ public final class Rollback {
                 && server.timeline() <= record.timeline();
     }
 
+    /// Whether the record names another primary on a later timeline than this server's. The backend status can still name this
+    /// server as the primary, if it comes from a leader that was down during the failover.
+    static boolean isSuperseded(ClusterRecord record, Report server) {
+        return record.isInUse()
+                && server.backend() != record.primary()
+                && server.systemId().equals(record.bound().systemId())
+                && server.timeline() > 0
+                && server.timeline() < record.timeline();
+    }
+
     /// Why this server must not follow that primary, be rewound or be replaced automatically; [Trouble#NONE] if it may.
     public static Trouble ofStandby(ClusterRecord record, Report server, Report primary) {
         if (server.timeline() == 0) {

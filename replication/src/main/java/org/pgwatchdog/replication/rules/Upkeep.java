@@ -224,7 +224,10 @@ public final class Upkeep {
             return Step.REST;
         }
         boolean served =
-                source.is(State.PRIMARY) && source.backend() == primary && primary != backend;
+                source.is(State.PRIMARY)
+                        && source.backend() == primary
+                        && primary != backend
+                        && (order != Order.NONE || !isSuperseded(source));
         servedAt = served ? now : servedAt;
         Step step =
                 served && (order == Order.COPY || own.is(State.AWAITS_COPY))
@@ -516,6 +519,10 @@ public final class Upkeep {
             ClusterView view, Report own, Optional<Report> source, WalHistory history) {
         if (primary == backend) {
             order = Order.NONE;
+            if (view.isAttached(backend) && isSuperseded(own)) {
+                // This begins a failover, which finds the recorded primary.
+                return Step.DETACH;
+            }
             return means.local() && Rollback.mustStop(record, own)
                     ? Step.DEMOTE
                     : asClusterPrimary(own);
@@ -535,6 +542,11 @@ public final class Upkeep {
         }
         trouble = secondPrimary();
         return Step.REST;
+    }
+
+    /// In maintenance mode, the operator may have chosen another primary than the recorded one.
+    private boolean isSuperseded(Report server) {
+        return !maintenance && Rollback.isSuperseded(record, server);
     }
 
     private Step asClusterPrimary(Report own) {

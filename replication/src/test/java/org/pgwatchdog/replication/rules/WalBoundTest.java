@@ -84,6 +84,25 @@ final class WalBoundTest {
     }
 
     @Test
+    void primaryIsSupersededOnlyByAnotherOnALaterTimeline() {
+        String system = primary(1, 1, 900).systemId();
+        var later = new WalPosition(2, 500);
+        ClusterRecord record =
+                new ClusterRecord(9, 0, 2, Set.of(1), Set.of())
+                        .with(new WalBound(system, later, 0), Set.of());
+
+        assertThat(Rollback.isSuperseded(record, primary(1, 1, 900))).isTrue();
+        assertThat(Rollback.isSuperseded(record, primary(1, 2, 100))).as("same timeline").isFalse();
+        assertThat(Rollback.isSuperseded(record, primary(0, 1, 900))).as("recorded").isFalse();
+        assertThat(
+                        Rollback.isSuperseded(
+                                record.with(new WalBound("other", later, 0), Set.of()),
+                                primary(1, 1, 900)))
+                .as("after a major upgrade")
+                .isFalse();
+    }
+
+    @Test
     void twoConfirmationsPermitOneMissingStandby() {
         Report[] reports = {
             silent(0), silent(1), cutOff(2, 1, 600), cutOff(3, 1, 500), cutOff(4, 1, 500)
