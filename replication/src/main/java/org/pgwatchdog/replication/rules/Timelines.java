@@ -103,8 +103,13 @@ final class Timelines {
     /// and C. This holds even if A has the highest LSN, because choosing A would lose all commits on timeline 2.
     ///
     /// @param decided the backend whose timeline is preferred in case of doubt; negative if there is none
+    /// @param bound identifies the cluster's timeline, because a successor that was lost before its first commit does not reach it
     static List<Report> onLatest(
-            Collection<Report> servers, ClusterView view, Report lastPrimary, int decided) {
+            Collection<Report> servers,
+            ClusterView view,
+            Report lastPrimary,
+            int decided,
+            WalBound bound) {
         List<Report> known = servers.stream().filter(one -> one.timeline() > 0).toList();
         List<Report> tips =
                 known.stream()
@@ -114,6 +119,7 @@ final class Timelines {
                         .toList();
         Comparator<Report> evidence =
                 Comparator.<Report, Boolean>comparing(one -> one.backend() == decided)
+                        .thenComparing(one -> bound.isReachedBy(one))
                         .thenComparing(one -> view.isAttached(one.backend()))
                         .thenComparing(one ->
                                 lastPrimary.timeline() > 0

@@ -384,12 +384,17 @@ final class Checker {
         return world.plan.isManaged() && world.mutant == Mutant.NONE && !tampered;
     }
 
-    /// The WAL bound must not change the course of a failover.
+    /// The WAL bound must not change the course of a failover, except that it rules out the timeline of a lost successor.
     void requireSameStep(Succession.Step step, Succession.Step withoutBound) {
         boolean bothWait =
                 step instanceof Succession.Step.Wait
                         && withoutBound instanceof Succession.Step.Wait;
-        if (!bothWait && !step.equals(withoutBound)) {
+        boolean diverged =
+                world.databases.stream()
+                        .anyMatch(one ->
+                                !current.isOrFollows(one.branch)
+                                        && !one.branch.isOrFollows(current));
+        if (!bothWait && !diverged && !step.equals(withoutBound)) {
             throw new Complaint(FALSE_ALARM, step + " instead of " + withoutBound);
         }
     }
