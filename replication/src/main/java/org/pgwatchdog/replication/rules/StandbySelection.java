@@ -12,6 +12,10 @@ final class StandbySelection {
     /// How long commits may wait for an attached standby that makes no progress. A restart usually takes less.
     static final Duration PATIENCE = Duration.ofSeconds(3);
 
+    /// The same for a detached standby that is still connected. Two observations can be only milliseconds apart, and a healthy standby
+    /// makes no progress between them.
+    private static final Duration PATIENCE_IF_DETACHED = Duration.ofMillis(500);
+
     /// If two observations are further apart, the primary's own host may have been stalled.
     private static final Duration GAP = Duration.ofSeconds(5);
 
@@ -38,8 +42,9 @@ final class StandbySelection {
             boolean caughtUp = own.flushedBy(id) >= last.flushed();
             if (caughtUp || own.flushedBy(id) > last.flushedBy(id) || excused) {
                 progressAt.put(id, now);
-            } else if (!view.isAttached(id)
-                    || now.minus(progressAt.getOrDefault(id, now)).compareTo(PATIENCE) >= 0) {
+            } else if (now.minus(progressAt.getOrDefault(id, now))
+                            .compareTo(patience(id, view, own))
+                    >= 0) {
                 selected.remove(id);
             }
             if (caughtUp) {
@@ -48,6 +53,13 @@ final class StandbySelection {
         }
         last = own;
         lastAt = now;
+    }
+
+    private static Duration patience(int standby, ClusterView view, Confirmations own) {
+        if (view.isAttached(standby)) {
+            return PATIENCE;
+        }
+        return own.flushedBy(standby) >= 0 ? PATIENCE_IF_DETACHED : Duration.ZERO;
     }
 
     Set<Integer> selected() {

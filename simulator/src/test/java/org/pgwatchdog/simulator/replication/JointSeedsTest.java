@@ -7,6 +7,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The real core, bridge engine and replication rules together lose no acknowledged commit and recover without an operator.
 final class JointSeedsTest {
@@ -35,6 +36,23 @@ final class JointSeedsTest {
         }
         assertThat(promotions).as("promotions").isGreaterThan(SEEDS);
         assertThat(recoveries).as("recoveries while a host stayed off").isGreaterThan(SEEDS / 5);
+    }
+
+    /// With two hosts and a witness store, node 0 is down during a failover, and later leads alone with its old backend status. When the
+    /// other host returns, the status names a primary that has been replaced.
+    @Test
+    void aReplacedPrimaryInAnOutdatedStatusIsDetached() {
+        JointRun run = new JointRun(201, Mutant.NONE);
+        assertThat(run.run()).isEmpty();
+        assertThat(run.world.story).anyMatch(line -> line.contains("keeper 0: DETACH as PRIMARY"));
+    }
+
+    /// These seeds once needed an operator. In 677, 953, 1116 and 1701, an outdated backend status names a replaced primary. In 800, 852,
+    /// 1626 and 1870, a lost successor returns with a timeline of its own. In 934, the only standby is detached but healthy.
+    @ParameterizedTest
+    @ValueSource(longs = {677, 953, 1116, 1701, 800, 852, 1626, 1870, 934})
+    void rareSituationsNeedNoOperator(long seed) {
+        assertThat(new JointRun(seed, Mutant.NONE).run()).as(COMMAND, seed).isEmpty();
     }
 
     /// The search begins at a seed that is known to reveal the mutant, and continues if the simulation has changed.
