@@ -19,7 +19,7 @@ for word in $variations; do
     case $word in
         postgresql) mount -t tmpfs newcomer /usr/lib/postgresql ;;
         exec) executable=noexec ;;
-        built) tar -C "$tree" -cf - daemon/target/pgwatchdog-program.jar daemon/target/lib | tar -C /mnt/home/pgwatchdog -xf - ;;
+        built) (cd "$tree" && tar -cf - ./*/target/*-program.jar ./*/target/lib) | tar -C /mnt/home/pgwatchdog -xf - ;;
     esac
 done
 mount -t tmpfs -o "mode=1777,${executable:-exec}" newcomer /tmp

@@ -22,6 +22,7 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 @Turn(databases = true, minutes = 5)
 class MajorUpgradeIT extends ProcedureScenario {
     private static final String PAGE = "major-upgrade.md";
+    private static final String MOUNT_POINT = "/usr/lib/postgresql/18";
     private static final String LOGICAL = "logical-replication.md";
     private static final String SUBSCRIBER =
             "runuser -u postgres -- psql -XAt -v ON_ERROR_STOP=1 -h /run/postgresql -p 5440 ";
@@ -29,10 +30,13 @@ class MajorUpgradeIT extends ProcedureScenario {
     /// The number of rows that were acknowledged before `pg_upgradecluster` ran.
     private int rowsOfVersion15;
 
-    private static Path postgresql18() {
-        Path prefix =
-                Path.of(System.getProperty("itest.postgresql18", "target/postgresql-18"))
-                        .toAbsolutePath();
+    /// The directory of the installation, as the hosts see it.
+    private static String postgresql18() {
+        String given = System.getProperty("itest.postgresql18");
+        if (given != null) {
+            return Path.of(given).toAbsolutePath().toString();
+        }
+        Path prefix = Path.of("target", "postgresql-18");
         if (!Files.exists(prefix.resolve("bin/pg_upgrade"))) {
             Command.run(
                             Duration.ofMinutes(15),
@@ -41,13 +45,15 @@ class MajorUpgradeIT extends ProcedureScenario {
                                     "create",
                                     "-qy",
                                     "-p",
-                                    prefix.toString(),
+                                    prefix.toAbsolutePath().toString(),
+                                    "--relocate-prefix",
+                                    MOUNT_POINT,
                                     "-c",
                                     "conda-forge",
                                     "postgresql=18"))
                     .orThrow();
         }
-        return prefix;
+        return "/checkout/itest/" + prefix;
     }
 
     @Test
@@ -55,9 +61,7 @@ class MajorUpgradeIT extends ProcedureScenario {
     void version15IsUpgradedTo18() {
         typeOnAll(PAGE, "if `SHOW data_checksums` says `on`:");
         String install =
-                "mkdir /usr/lib/postgresql/18; mount --bind '"
-                        + postgresql18()
-                        + "' /usr/lib/postgresql/18";
+                "mkdir %1$s; mount --bind '%2$s' %1$s".formatted(MOUNT_POINT, postgresql18());
         cluster.backends().forEach(id -> cluster.sh(id, install));
 
         // PostgreSQL 15.20 gives every column an option that earlier minor releases of other

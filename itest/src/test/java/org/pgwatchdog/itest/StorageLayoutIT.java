@@ -79,8 +79,10 @@ class StorageLayoutIT extends ProcedureScenario {
     void baseBackupKeepsTheLayoutAndTheOldFiles() {
         for (int id : MOVED) {
             assertThat(cluster.type(0, forBackend(id, "from a base backup of the primary, run")))
-                    .containsPattern("backend " + id + ": copied \\d+ of \\d+ MB")
-                    .contains("backend " + id + " streams from backend 0");
+                    // A quick copy ends before its progress is printed for the first time.
+                    .containsPattern(
+                            "^(backend %1$d: copied \\d+ of \\d+ MB.*\n)*backend %1$d streams from backend 0"
+                                    .formatted(id));
             cluster.awaitCluster(0);
             oldFiles.put(id, cluster.sh(id, OLD_FILES));
             assertThat(oldFiles.get(id)).contains("global/pg_control", "/PG_15_", "/srv/wal/");
