@@ -100,6 +100,14 @@ public final class Rollback {
                 && server.timeline() < record.timeline();
     }
 
+    /// Whether a failover has begun to replace this primary, which has not taken the record back. Only the recorded successor may follow
+    /// it then. Another standby would confirm commits that the successor lacks, although the record says that it has all of them.
+    static boolean isReservedForSuccessor(ClusterRecord record, Report primary, int standby) {
+        return standby != record.primary()
+                && record.replaced().contains(primary.backend())
+                && primary.timeline() <= record.timeline();
+    }
+
     /// Why this server must not follow that primary, be rewound or be replaced automatically; [Trouble#NONE] if it may.
     public static Trouble ofStandby(ClusterRecord record, Report server, Report primary) {
         if (server.timeline() == 0) {

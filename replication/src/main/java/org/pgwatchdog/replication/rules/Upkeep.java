@@ -227,7 +227,7 @@ public final class Upkeep {
                 source.is(State.PRIMARY)
                         && source.backend() == primary
                         && primary != backend
-                        && (order != Order.NONE || !isSuperseded(source));
+                        && (order != Order.NONE || mayFollow(source));
         servedAt = served ? now : servedAt;
         Step step =
                 served && (order == Order.COPY || own.is(State.AWAITS_COPY))
@@ -542,6 +542,11 @@ public final class Upkeep {
         }
         trouble = secondPrimary();
         return Step.REST;
+    }
+
+    private boolean mayFollow(Report source) {
+        return !isSuperseded(source)
+                && (maintenance || !Rollback.isReservedForSuccessor(record, source, backend));
     }
 
     /// In maintenance mode, the operator may have chosen another primary than the recorded one.

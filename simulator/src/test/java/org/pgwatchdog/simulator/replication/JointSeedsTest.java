@@ -47,11 +47,12 @@ final class JointSeedsTest {
         assertThat(run.world.story).anyMatch(line -> line.contains("keeper 0: DETACH as PRIMARY"));
     }
 
-    /// These seeds once needed an operator. In 677, 953, 1116 and 1701, an outdated backend status names a replaced primary. In 800, 852,
+    /// These seeds have rare situations. In 677, 953, 1116 and 1701, an outdated backend status names a replaced primary. In 800, 852,
     /// 1626 and 1870, a lost successor returns with a timeline of its own. In 934, the only standby is detached but healthy.
+    /// In 584, the successor is set back to before its promotion, and the replaced primary returns.
     @ParameterizedTest
-    @ValueSource(longs = {677, 953, 1116, 1701, 800, 852, 1626, 1870, 934})
-    void rareSituationsNeedNoOperator(long seed) {
+    @ValueSource(longs = {677, 953, 1116, 1701, 800, 852, 1626, 1870, 934, 584})
+    void allPromisesHoldInRareSituations(long seed) {
         assertThat(new JointRun(seed, Mutant.NONE).run()).as(COMMAND, seed).isEmpty();
     }
 
