@@ -12,8 +12,6 @@
   <description>Promotes a standby, has the others follow it, and brings the old primary back.</description>
 
   <properties>
-    <!-- A repetition could hide a lost row or a second primary. -->
-    <test.repeats>0</test.repeats>
     <module.descriptor.phase>package</module.descriptor.phase>
     <!-- The module database calls the C library; tests run on the module path. -->
     <argLine>--enable-native-access=org.pgwatchdog.command</argLine>

@@ -36,7 +36,7 @@ class BaseBackupTest {
             // Only the old files of standby 1 have this commit.
             copy(trio, 1, () -> commit(trio, 1));
             startWithoutPrimary(trio, 1);
-            trio.until("the confirmed row", () -> trio.rows(1).equals("1"));
+            trio.until(Trio.ROWS + ": the confirmed row", () -> trio.rows(1).equals("1"));
             assertThat(HostFileSamples.describe(trio, 1)).isEqualTo(first);
 
             trio.sh(

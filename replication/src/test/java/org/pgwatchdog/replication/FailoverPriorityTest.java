@@ -52,8 +52,8 @@ class FailoverPriorityTest {
 
             assertThat(trio.failOver(-1).text())
                     .contains("backend 2 is promoted", "from backend 1");
-            assertThat(trio.rows(2)).isEqualTo("1,2");
-            assertThat(trio.rows(1)).isEmpty();
+            assertThat(trio.rows(2)).as(Trio.ROWS).isEqualTo("1,2");
+            assertThat(trio.rows(1)).as(Trio.ROWS).isEmpty();
 
             trio.paused = false;
             trio.sql(1, "ALTER SYSTEM RESET recovery_min_apply_delay; SELECT pg_reload_conf()");

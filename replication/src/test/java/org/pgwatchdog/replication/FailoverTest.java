@@ -21,7 +21,7 @@ class FailoverTest {
             trio.paused = true;
             trio.cutOff(1);
             trio.sql(0, "INSERT INTO written VALUES (1)");
-            trio.until("row 1 on backend 2", () -> trio.rows(2).equals("1"));
+            trio.until(Trio.ROWS + ": row 1 on backend 2", () -> trio.rows(2).equals("1"));
             trio.cutOff(2);
             trio.sql(0, "INSERT INTO written VALUES (2)");
             trio.stop(0, "immediate");
@@ -46,7 +46,7 @@ class FailoverTest {
             trio.paused = false;
             trio.awaitFollowing(2, 0);
             trio.until(
-                    "the same rows",
+                    Trio.ROWS + ": the same rows",
                     () -> trio.rows(0).equals("1,3") && trio.rows(2).equals("1,3"));
             trio.until("an ordinary standby", () -> trio.sh("cat d2/standby.signal").isEmpty());
             assertThat(trio.events).anyMatch(event -> event.startsWith("backend 0 is rewound"));
@@ -70,7 +70,7 @@ class FailoverTest {
                             "PROMOTION_STARTED switchover",
                             "no WAL is lost",
                             "it is the requested successor");
-            assertThat(trio.rows(2)).isEqualTo("1");
+            assertThat(trio.rows(2)).as(Trio.ROWS).isEqualTo("1");
             trio.awaitFollowing(0, 1);
             trio.until("no slot on backend 0", () -> trio.report(0).server().slots().isEmpty());
             assertThat(trio.events).noneMatch(event -> event.contains("rewind"));
@@ -101,7 +101,9 @@ class FailoverTest {
                     () ->
                             trio.report(2).is(Report.State.PRIMARY)
                                     || trio.report(1).is(Report.State.PRIMARY));
-            assertThat(trio.rows(trio.report(2).is(Report.State.PRIMARY) ? 2 : 1)).isEqualTo("1");
+            assertThat(trio.rows(trio.report(2).is(Report.State.PRIMARY) ? 2 : 1))
+                    .as(Trio.ROWS)
+                    .isEqualTo("1");
         }
     }
 
@@ -118,14 +120,16 @@ class FailoverTest {
             trio.stopNode(1);
             trio.stopNode(2);
             trio.sql(0, "INSERT INTO written VALUES (1)");
-            trio.until("row 1", () -> trio.rows(1).equals("1") && trio.rows(2).equals("1"));
+            trio.until(
+                    Trio.ROWS + ": row 1",
+                    () -> trio.rows(1).equals("1") && trio.rows(2).equals("1"));
             trio.stop(0, "immediate");
 
             assertThat(trio.failOver(2).text()).startsWith("backend 2 is promoted");
 
             trio.sql(2, "INSERT INTO written VALUES (2)");
             trio.awaitFollowing(1, 0);
-            trio.until("row 2", () -> trio.rows(1).equals("1,2"));
+            trio.until(Trio.ROWS + ": row 2", () -> trio.rows(1).equals("1,2"));
         }
     }
 }

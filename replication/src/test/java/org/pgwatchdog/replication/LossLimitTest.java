@@ -39,7 +39,7 @@ class LossLimitTest {
             assertThat(reply.text())
                     .as("the stray has used timeline 2")
                     .startsWith("backend 1 is promoted, on timeline 3");
-            assertThat(trio.rows(1)).isEqualTo("1");
+            assertThat(trio.rows(1)).as(Trio.ROWS).isEqualTo("1");
             trio.paused = false;
             trio.awaitFollowing(0, 2);
             trio.awaitRows("1");

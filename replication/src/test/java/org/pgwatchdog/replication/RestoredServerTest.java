@@ -82,7 +82,7 @@ class RestoredServerTest {
             trio.until(
                     "the advice",
                     () -> trio.report(other).trouble().remedy().endsWith("database copy " + other));
-            assertThat(List.of(trio.rows(0), trio.rows(1))).isEqualTo(rows);
+            assertThat(List.of(trio.rows(0), trio.rows(1))).as(Trio.ROWS).isEqualTo(rows);
             assertThat(trio.leader().carryOut(Order.of(Order.Kind.COPY, other)).succeeded())
                     .isTrue();
             trio.awaitFollowing(other);
@@ -91,7 +91,7 @@ class RestoredServerTest {
                     () ->
                             record(trio).standbys().contains(other)
                                     && !record(trio).forked().contains(other));
-            assertThat(trio.rows(other)).isEqualTo(rows.get(chosen));
+            assertThat(trio.rows(other)).as(Trio.ROWS).isEqualTo(rows.get(chosen));
         }
     }
 
@@ -113,7 +113,7 @@ class RestoredServerTest {
             trio.until(
                     "a primary",
                     () -> trio.report(record(trio).primary()).is(Report.State.PRIMARY));
-            assertThat(trio.rows(record(trio).primary())).isEqualTo("1");
+            assertThat(trio.rows(record(trio).primary())).as(Trio.ROWS).isEqualTo("1");
         }
     }
 
@@ -157,7 +157,7 @@ class RestoredServerTest {
 
             assertThat(trio.failOver(-1).failure()).isEqualTo(Trouble.NONE);
             assertThat(trio.primary).isIn(1, 2);
-            assertThat(trio.rows(trio.primary)).isEqualTo("1");
+            assertThat(trio.rows(trio.primary)).as(Trio.ROWS).isEqualTo("1");
         }
     }
 }

@@ -60,7 +60,7 @@ class RewindTest {
             trio.paused = false;
             trio.awaitFollowing(0);
 
-            assertThat(trio.rows(0)).isEqualTo("1,2");
+            assertThat(trio.rows(0)).as(Trio.ROWS).isEqualTo("1,2");
             assertThat(trio.sql(0, "TABLE spaced")).isEqualTo("1");
             assertThat(HostFileSamples.describe(trio, 0)).isEqualTo(files);
             assertThat(trio.data(0).resolve("pg_wal")).isSymbolicLink();
@@ -188,7 +188,7 @@ class RewindTest {
             trio.paused = false;
 
             trio.awaitFollowing(0, 1);
-            assertThat(List.of(trio.rows(0), trio.rows(1))).containsOnly("1,2");
+            assertThat(List.of(trio.rows(0), trio.rows(1))).as(Trio.ROWS).containsOnly("1,2");
             assertThat(trio.sql(0, "TABLE pg_prepared_xacts")).isEmpty();
         }
     }
@@ -233,7 +233,7 @@ class RewindTest {
             trio.sql(1, "ALTER ROLE pgwatchdog CONNECTION LIMIT -1");
 
             trio.awaitFollowing(0);
-            assertThat(trio.rows(0)).isEqualTo("1,2");
+            assertThat(trio.rows(0)).as(Trio.ROWS).isEqualTo("1,2");
             assertThat(trio.report(0).trouble()).isEqualTo(Trouble.NONE);
         }
     }
@@ -258,7 +258,7 @@ class RewindTest {
 
     private static void cutOffWith(Trio trio, String rows, int... standbys) {
         for (int id : standbys) {
-            trio.until("the rows on " + id, () -> trio.rows(id).equals(rows));
+            trio.until(Trio.ROWS + ": the rows on " + id, () -> trio.rows(id).equals(rows));
         }
         for (int id : standbys) {
             trio.cutOff(id);

@@ -59,7 +59,9 @@ class SynchronousReplicationTest {
                     () ->
                             trio.report(0).is(Report.State.PRIMARY)
                                     || trio.report(1).is(Report.State.PRIMARY));
-            assertThat(trio.rows(trio.report(0).is(Report.State.PRIMARY) ? 0 : 1)).isEqualTo("1");
+            assertThat(trio.rows(trio.report(0).is(Report.State.PRIMARY) ? 0 : 1))
+                    .as(Trio.ROWS)
+                    .isEqualTo("1");
         }
     }
 
@@ -92,7 +94,7 @@ class SynchronousReplicationTest {
 
             trio.primary = trio.report(0).is(Report.State.PRIMARY) ? 0 : 1;
             trio.awaitRecord(trio.primary, 1 - trio.primary);
-            assertThat(trio.rows(trio.primary)).isEqualTo("1");
+            assertThat(trio.rows(trio.primary)).as(Trio.ROWS).isEqualTo("1");
         }
     }
 
@@ -111,7 +113,7 @@ class SynchronousReplicationTest {
             trio.start(0);
 
             trio.until("a primary", () -> trio.report(0).is(Report.State.PRIMARY));
-            assertThat(trio.rows(0)).isEqualTo("1");
+            assertThat(trio.rows(0)).as(Trio.ROWS).isEqualTo("1");
         }
     }
 

@@ -46,6 +46,10 @@ import org.pgwatchdog.session.testing.FreePorts;
 /// `-Dpostgres.programs=DIRECTORY` names another PostgreSQL than the newest of this machine.
 final class Trio implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("patience", 90));
+
+    /// Describes the assertions on rows. `./test` accepts no repetition of a test that has failed with this description.
+    static final String ROWS = "SAFETY: the servers have the expected rows";
+
     private static final List<Integer> ALL = List.of(0, 1, 2);
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
     private static final Map<Integer, Path> TEMPLATES = new HashMap<>();
@@ -324,7 +328,7 @@ final class Trio implements AutoCloseable {
     void awaitRows(String expected) {
         ALL.forEach(id ->
                 until(
-                        "rows " + expected + " on backend " + id,
+                        ROWS + ": " + expected + " on backend " + id,
                         () -> report(id).answers() && rows(id).equals(expected)));
     }
 

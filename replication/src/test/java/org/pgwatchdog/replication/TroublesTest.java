@@ -35,13 +35,13 @@ class TroublesTest {
             assertThat(trouble.cause()).contains("full_page_writes");
             assertThat(trouble.remedy()).endsWith("pgwatchdog database copy 0");
             trio.until("its start", () -> trio.report(0).is(Report.State.STANDBY));
-            assertThat(trio.rows(0)).isEqualTo("1");
+            assertThat(trio.rows(0)).as(Trio.ROWS).isEqualTo("1");
             assertThat(trio.attached).doesNotContain(0);
             assertThat(trio.leader().carryOut(Order.of(Order.Kind.COPY, 1)).failure().cause())
                     .isEqualTo("backend 1 is the primary");
             trio.leader().carryOut(Order.of(Order.Kind.COPY, 0));
             trio.awaitFollowing(0);
-            assertThat(trio.rows(0)).isEmpty();
+            assertThat(trio.rows(0)).as(Trio.ROWS).isEmpty();
             assertThat(trio.sh("cat d0.replaced-*/PG_VERSION")).isNotEmpty();
         }
     }
@@ -62,7 +62,7 @@ class TroublesTest {
             assertThat(old.isHalfRewound()).isFalse();
             trio.paused = false;
             trio.awaitFollowing(0);
-            assertThat(trio.rows(0)).isEmpty();
+            assertThat(trio.rows(0)).as(Trio.ROWS).isEmpty();
             assertThat(trio.events).anyMatch(event -> event.contains("backend 0 is rewound"));
         }
     }
@@ -167,7 +167,7 @@ class TroublesTest {
             trio.awaitTrouble(1, Trouble.Code.OTHER_DATABASE);
             trio.awaitTrouble(2, Trouble.Code.STOPPED);
 
-            assertThat(trio.rows(1)).isEqualTo("7");
+            assertThat(trio.rows(1)).as(Trio.ROWS).isEqualTo("7");
             trio.leader().carryOut(Order.of(Order.Kind.REJOIN, 2));
             trio.awaitFollowing(2);
         }
