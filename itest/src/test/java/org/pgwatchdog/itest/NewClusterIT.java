@@ -446,8 +446,13 @@ class NewClusterIT {
                                 .collect(Collectors.joining(","))
                         + "|100000|5000050000";
         for (SystemdHost machine : machines) {
+            // A standby that lacks rows may only be behind.
+            boolean isPrimary =
+                    machine.runAs("postgres", "psql", "-Atc", "SELECT pg_is_in_recovery()")
+                            .output()
+                            .equals("f\n");
             Await.until(
-                    Safety.ROWS + ": " + expected + " on " + machine,
+                    (isPrimary ? Safety.ROWS : "the rows") + ": " + expected + " on " + machine,
                     STEP,
                     () ->
                             Optional.of(machine.runAs("postgres", "psql", "-Atc", query))
