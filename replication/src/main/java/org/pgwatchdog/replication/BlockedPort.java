@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.rules.ClusterView;
 
 /// Keeps a primary from committing alone while the other hosts cannot reach its port. Their health checks are about to
@@ -19,8 +20,13 @@ import org.pgwatchdog.replication.rules.ClusterView;
 final class BlockedPort {
     private static final int CONNECT_MILLIS = 500;
 
-    /// How long commits wait for the answers of the other nodes.
-    private static final int ANSWER_MILLIS = 1200;
+    /// How long commits wait for the answer of a node whose backend is detached, and whose host is therefore probably lost.
+    private static final Duration ANSWER = Duration.ofMillis(1200);
+
+    /// The same while its backend is attached. That host is probably only busy.
+    private static final Duration LATE_ANSWER = Duration.ofSeconds(6);
+
+    private static final Duration POLL = Duration.ofMillis(20);
 
     /// How long commits wait for the failover. With the settings of `setup`, a health check fails within 16 s.
     private static final Duration PATIENCE = Duration.ofSeconds(40);
@@ -61,30 +67,50 @@ final class BlockedPort {
     }
 
     /// Whether a failover is to be expected, for which the primary should keep its synchronous standbys. Blocks.
-    boolean expectsFailover(ClusterView view) {
+    boolean expectsFailover(Supplier<ClusterView> view) {
         if (incident.spent()) {
             answers.clear();
             patience = new TimeLimit(PATIENCE);
         }
         incident = new TimeLimit(PATIENCE.dividedBy(4));
         if (patience.spent()
-                || (answers.isEmpty() && others.stream().noneMatch(view::isAttached))) {
+                || (answers.isEmpty() && others.stream().noneMatch(view.get()::isAttached))) {
             return false;
         }
-        for (CompletableFuture<Reply> coming : others.stream().map(this::ask).toList()) {
-            Reply reply = coming.join();
-            if (reply.succeeded()) {
-                answers.put(reply.report().backend(), reply);
-            }
-        }
-        return answers.values().stream().filter(reply -> !reply.text().isEmpty()).count() * 2
-                > others.size();
+        Map<Integer, CompletableFuture<Reply>> coming = new TreeMap<>();
+        others.forEach(
+                id -> coming.put(id, databases.post(Order.of(Order.Kind.TRY_PORT, id, primary))));
+        TimeLimit usual = new TimeLimit(ANSWER);
+        boolean _ =
+                Waits.until(
+                        LATE_ANSWER,
+                        POLL,
+                        () -> {
+                            coming.values().removeIf(this::isAnswered);
+                            return coming.isEmpty()
+                                    || (usual.spent()
+                                            && (isBlocked()
+                                                    || coming.keySet().stream()
+                                                            .noneMatch(view.get()::isAttached)));
+                        });
+        incident = new TimeLimit(PATIENCE.dividedBy(4));
+        return isBlocked();
     }
 
-    private CompletableFuture<Reply> ask(int backend) {
-        return databases
-                .post(Order.of(Order.Kind.TRY_PORT, backend, primary))
-                .completeOnTimeout(
-                        Reply.failed(backend, "no answer"), ANSWER_MILLIS, TimeUnit.MILLISECONDS);
+    /// Records the reply if it has arrived.
+    private boolean isAnswered(CompletableFuture<Reply> coming) {
+        if (!coming.isDone()) {
+            return false;
+        }
+        Reply reply = coming.join();
+        if (reply.succeeded()) {
+            answers.put(reply.report().backend(), reply);
+        }
+        return true;
+    }
+
+    private boolean isBlocked() {
+        return answers.values().stream().filter(reply -> !reply.text().isEmpty()).count() * 2
+                > others.size();
     }
 }

@@ -226,9 +226,7 @@ final class SynchronousKeeper implements AutoCloseable {
 
     private Duration store(SynchronousSet current, ClusterRecord expected, ClusterRecord next) {
         boolean goesAlone = next.standbys().isEmpty() && !expected.standbys().isEmpty();
-        if (goesAlone
-                && !cluster.isInMaintenance()
-                && blockedPort.expectsFailover(cluster.view())) {
+        if (goesAlone && !cluster.isInMaintenance() && blockedPort.expectsFailover(cluster::view)) {
             tell(true, "cannot be reached from the other hosts; its commits wait for the failover");
             return BRIEF;
         }
