@@ -45,6 +45,8 @@ final class PoolConfigComparison {
                     "failover_require_consensus",
                     "allow_multiple_failover_requests_from_node");
 
+    private static final String NODE_ID = "pgpool_node_id";
+
     private PoolConfigComparison() {}
 
     static void report(ClusterState cluster, RemoteNode from, PoolConfig theirs) {
@@ -84,10 +86,14 @@ final class PoolConfigComparison {
         for (int index = 0; index < common; index++) {
             compareBackend(index, ours.backends().get(index), theirs.backends().get(index), found);
         }
-        if (ours.nodes().size() != theirs.nodes().size()) {
+        // Up to 4.1, a node has no ID and lists only the other nodes.
+        boolean listsOthers =
+                ours.setting(NODE_ID).isPresent() && theirs.setting(NODE_ID).isEmpty();
+        int nodes = theirs.nodes().size() + (listsOthers ? 1 : 0);
+        if (ours.nodes().size() != nodes) {
             found.add(
                     "it has "
-                            + theirs.nodes().size()
+                            + nodes
                             + " watchdog nodes, but the leader has "
                             + ours.nodes().size());
         }

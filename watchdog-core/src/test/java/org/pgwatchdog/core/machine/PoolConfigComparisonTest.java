@@ -123,6 +123,16 @@ final class PoolConfigComparisonTest {
     }
 
     @Test
+    void nodeOf41OrEarlierListsOnlyTheOthers() {
+        PoolConfig ours = config(List.of(new PoolConfig.Setting("pgpool_node_id", 0)), BACKENDS, 3);
+
+        assertThat(PoolConfigComparison.differences(ours, config(List.of(), BACKENDS, 2)))
+                .isEmpty();
+        assertThat(PoolConfigComparison.differences(ours, config(List.of(), BACKENDS, 3)))
+                .containsExactly("it has 4 watchdog nodes, but the leader has 3");
+    }
+
+    @Test
     void watchdogNodesAreOnlyCounted() {
         assertThat(
                         PoolConfigComparison.differences(
