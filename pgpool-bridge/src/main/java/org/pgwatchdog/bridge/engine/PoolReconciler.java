@@ -280,7 +280,9 @@ final class PoolReconciler {
     void reconcile() {
         reportLeftOut();
         leaveStatus();
-        PoolView view = last;
+        // The cluster's primary may have become known since the last view.
+        PoolView view = last == null ? null : assumed.complete(last, state.backends().primary());
+        last = view;
         boolean searching = view != null && isSearching(view);
         stuck.tick(!ownSearchEnds.isNever(), view().filter(_ -> failedLooks == 0));
         boolean possible =

@@ -2,6 +2,7 @@ package org.pgwatchdog.bridge.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +26,17 @@ class AssumedPrimaryTest {
         assertThat(assumed.complete(pool("1", true, true), -2).primary()).isEqualTo(-1);
         assertThat(assumed.complete(pool("1", true, false), 1).primary()).isEqualTo(-1);
         assertThat(assumed.complete(pool("1", true, true), 1).primary()).isEqualTo(1);
+    }
+
+    @Test
+    void poolThatIsSeenBeforeTheClusterHasAPrimaryIsNotAskedToPromoteIt() {
+        EngineRun run = EngineRun.of(Backends.streaming(".."));
+        run.send(new BridgeEvent.PoolSeen(pool("1", true, true)));
+
+        run.follows("uu", 0);
+        run.pass(Duration.ofMinutes(1));
+
+        assertThat(run.changes()).isEmpty();
     }
 
     @Test
