@@ -131,6 +131,11 @@ public final class PcpPool implements PoolAccess {
     }
 
     @Override
+    public boolean signShowsAllChanges() {
+        return traces.isStatusFileCurrent();
+    }
+
+    @Override
     public void leaveStatus(BackendStatuses statuses) {
         traces.leaveStatus(statuses);
     }

@@ -59,6 +59,15 @@ public record PoolTraces(Path pidFile, Path statusFile) {
                 .isPresent();
     }
 
+    /// Whether the running pgpool has written the status file. Otherwise, the file is a leftover or belongs to another instance.
+    boolean isStatusFileCurrent() {
+        // The start time that the kernel reports can be up to a second early, but not late.
+        return pid().flatMap(ProcessHandle::of)
+                .flatMap(process -> process.info().startInstant())
+                .filter(this::isWrittenAfter)
+                .isPresent();
+    }
+
     /// Writes the status with which a pgpool that does not run will start (native `read_status_file`). Otherwise it would
     /// serve its first clients with the backends that it had when it stopped. Changes neither a missing file, which means that
     /// all are attached, nor one in the binary form of old releases.

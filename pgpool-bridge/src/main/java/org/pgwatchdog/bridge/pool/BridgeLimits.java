@@ -28,9 +28,12 @@ public final class BridgeLimits {
     /// Interval between status queries while the pool answers and [PoolAccess#sign] can be read.
     public static final Duration LOOK_WITH_SIGN = Duration.ofSeconds(5);
 
-    /// The same once two queries have shown the same, with a primary that is attached. Each query is up to nine lines in the
-    /// log of a Pgpool-II 4.2 or later.
+    /// The same once two queries have shown the same, with a primary that is attached. Each query writes three lines to the log
+    /// of Pgpool-II, and from 4.2 on nine more if it has three backends.
     public static final Duration LOOK_WHEN_CALM = Duration.ofSeconds(30);
+
+    /// The same if, in addition, [PoolAccess#signShowsAllChanges].
+    static final Duration LOOK_WHEN_IDLE = Duration.ofHours(1);
 
     /// Interval between status queries after [PoolAccess#sign] changed or the engine asked for a query.
     public static final Duration ALERT_INTERVAL = Duration.ofMillis(300);

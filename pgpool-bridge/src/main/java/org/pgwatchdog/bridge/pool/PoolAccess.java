@@ -15,6 +15,11 @@ public interface PoolAccess {
     /// empty if none can be read here.
     Optional<String> sign();
 
+    /// Whether the running pool is known to update the files from which [#sign] is read.
+    default boolean signShowsAllChanges() {
+        return false;
+    }
+
     /// Logs in as a client does. True if pgpool answers that it has mixed up its backends, false after any other outcome.
     default boolean isMixedUp() {
         return false;

@@ -59,15 +59,29 @@ final class PoolWatch implements AutoCloseable {
         }
     }
 
+    /// @param before the result of the query before the latest one
     private Duration pause(Optional<String> sign, Optional<PoolView> before) {
-        if (System.nanoTime() - alertUntil < 0) {
+        boolean isCalm =
+                sign.isPresent()
+                        && latest.equals(before)
+                        && latest.filter(view -> view.isAttached(view.primary())).isPresent();
+        long alert = alertUntil - System.nanoTime();
+        if (isCalm && isEveryChangeSignaled(latest.orElseThrow())) {
+            return alert > 0 ? Duration.ofNanos(alert) : BridgeLimits.LOOK_WHEN_IDLE;
+        }
+        if (alert > 0) {
             return BridgeLimits.ALERT_INTERVAL;
         }
         if (latest.isEmpty() || sign.isEmpty()) {
             return interval;
         }
-        boolean isCalm = latest.equals(before) && latest.get().isAttached(latest.get().primary());
         return isCalm ? BridgeLimits.LOOK_WHEN_CALM : BridgeLimits.LOOK_WITH_SIGN;
+    }
+
+    /// Pgpool-II does not write its status file when it detaches the last backend.
+    private boolean isEveryChangeSignaled(PoolView view) {
+        return view.backends().stream().filter(one -> one.used() && one.attached()).count() > 1
+                && pool.signShowsAllChanges();
     }
 
     /// Waits until [#lookNow] is called or [PoolAccess#sign] changes (true), or the pause is over (false).

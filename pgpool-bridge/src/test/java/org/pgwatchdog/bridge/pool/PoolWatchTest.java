@@ -41,6 +41,22 @@ final class PoolWatchTest {
         assertThat(looks).hasPositiveValue();
     }
 
+    @Test
+    void poolThatSignalsEveryChangeIsNotAskedAgainOnceItIsCalm() {
+        view = new PoolView(List.of(PRIMARY, new PoolView.Backend(true, true, false)), "pid 1");
+        try (PoolWatch watch = new PoolWatch(new Pool(), _ -> {}, Duration.ofSeconds(1))) {
+            watch.start();
+            await().until(() -> looks.get() == 1);
+
+            sign = "2";
+
+            // One query when the sign changes, and one at the end of the alert.
+            await().atMost(BridgeLimits.LOOK_WHEN_CALM).until(() -> looks.get() == 3);
+            await().during(BridgeLimits.ALERT).until(() -> looks.get() == 3);
+        }
+        assertThat(looks).hasValue(3);
+    }
+
     private final class Pool implements PoolAccess {
         @Override
         public Look look() {
@@ -51,6 +67,11 @@ final class PoolWatchTest {
         @Override
         public Optional<String> sign() {
             return Optional.of(sign);
+        }
+
+        @Override
+        public boolean signShowsAllChanges() {
+            return true;
         }
 
         @Override
