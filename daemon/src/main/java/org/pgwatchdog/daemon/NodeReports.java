@@ -177,6 +177,7 @@ record NodeReports(
                 node -> pools.isUp(node, cluster.local()),
                 stack::duplicatesOf,
                 Instant.now(),
-                history.notices().problems());
+                history.notices().problems(),
+                figures.uptime());
     }
 }

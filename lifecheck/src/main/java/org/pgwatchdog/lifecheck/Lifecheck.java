@@ -57,6 +57,7 @@ public final class Lifecheck implements AutoCloseable {
     private final List<NodeAddress> joined = new CopyOnWriteArrayList<>();
     private @Nullable HeartbeatSender sender;
     private volatile BiPredicate<NodeId, InetAddress> ignored = (_, _) -> false;
+    private volatile BiPredicate<InetAddress, byte[]> explainer = (_, _) -> false;
     private final Map<NodeId, MonotonicTime> lastHeard = new ConcurrentHashMap<>();
 
     /// The heartbeats since the last turn of the loop, which they need not wake: nobody is judged before it.
@@ -90,6 +91,12 @@ public final class Lifecheck implements AutoCloseable {
     /// Discards the heartbeats that certain addresses send in the name of a node. Must be called before [#start].
     public void ignoreHeartbeats(BiPredicate<NodeId, InetAddress> senders) {
         ignored = senders;
+    }
+
+    /// Passes each heartbeat that cannot be decoded to `explainer`, with its source. If that returns true, it has reported the
+    /// cause, and the heartbeat is not logged. Must be called before [#start].
+    public void explainRejectedHeartbeats(BiPredicate<InetAddress, byte[]> explainer) {
+        this.explainer = explainer;
     }
 
     /// Opens the sockets and starts the checks.
@@ -154,6 +161,7 @@ public final class Lifecheck implements AutoCloseable {
                 new HeartbeatReceiver(heartbeat, settings.peers(), time, counters, sink);
         receiver = ear;
         ear.ignore(ignored);
+        ear.explainRejected(explainer);
         joined.forEach(ear::add);
         ear.open(opened, heartbeat.listen());
         HeartbeatSender mouth = new HeartbeatSender(heartbeat, time, counters, workers);
@@ -183,9 +191,17 @@ public final class Lifecheck implements AutoCloseable {
         boolean _ = loop.offer(() -> watches.forEach(watch -> watch.add(node)));
     }
 
-    /// Discards the results for `peer`, because it was gone and has come back.
+    /// Discards the results for `peer`, because it has just come back. Until its first heartbeat or answer, it is judged as
+    /// one of the [UnheardPeers].
     public void forget(NodeId peer) {
-        boolean _ = loop.offer(() -> watches.forEach(watch -> watch.forget(peer)));
+        MonotonicTime now = time.now();
+        boolean _ =
+                loop.offer(() -> {
+                    for (Watch watch : watches) {
+                        watch.forget(peer);
+                        watch.heardOnLink(peer, now);
+                    }
+                });
     }
 
     /// Reports a packet on the authenticated watchdog connection of `peer`. It counts only if the peer's heartbeats

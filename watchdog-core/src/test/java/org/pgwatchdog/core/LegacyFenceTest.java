@@ -19,6 +19,7 @@ final class LegacyFenceTest {
                     "StatusDocument", // the same as JSON
                     "Daemon", // runs one generation or the other
                     "FlightOrigin", // dumps of its core
+                    "ProtocolMismatch", // recognizes the packets of the other generation
                     "Simulation", // its profiles
                     "module-info");
 

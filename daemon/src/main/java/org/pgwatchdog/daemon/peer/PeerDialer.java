@@ -137,6 +137,7 @@ final class PeerDialer {
                                                             handshakeEnded(
                                                                     to, connection, result)));
                                 }
+                                security.mismatch().watch(pipeline);
                             })
                     .connect(to)
                     .addListener(future -> {

@@ -162,10 +162,11 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
         ServerBootstrap bootstrap =
                 PeerSockets.listening(
                         loop,
-                        pipeline ->
-                                handshake.install(
-                                        new PeerConnection(LinkSide.INBOUND, null, this),
-                                        pipeline));
+                        pipeline -> {
+                            handshake.install(
+                                    new PeerConnection(LinkSide.INBOUND, null, this), pipeline);
+                            security.mismatch().watch(pipeline);
+                        });
         listener = PeerSockets.bind(bootstrap, address);
         var _ =
                 loop.scheduleAtFixedRate(

@@ -2,6 +2,7 @@ package org.pgwatchdog.daemon.peer;
 
 import java.util.Optional;
 import org.pgwatchdog.bridge.conf.PeerTlsMode;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.message.NodeInfo;
@@ -59,6 +60,11 @@ public final class PeerSecurity {
     /// Whether the cluster has a key. Without one, every connection is in plaintext and is trusted.
     boolean hasKey() {
         return authentication.enabled();
+    }
+
+    /// Recognizes the peers that use the protocol of Pgpool-II 3.3 and 3.4.
+    public ProtocolMismatch mismatch() {
+        return new ProtocolMismatch(WatchdogSettings.Protocol.V4, authentication, notices);
     }
 
     PeerTls tls() {

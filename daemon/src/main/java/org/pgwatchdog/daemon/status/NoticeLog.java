@@ -35,8 +35,15 @@ public final class NoticeLog {
     /// The code of the notice that two hosts run as the same node.
     public static final String DUPLICATE_NODE = "DUPLICATE_NODE";
 
+    /// The code of the notice that another watchdog uses the other value of `watchdog_protocol`.
+    public static final String PROTOCOL_MISMATCH = "PROTOCOL_MISMATCH";
+
     private static final Set<String> LASTING =
-            Set.of(NoticeCode.PEER_REFUSED_US.name(), PEER_NOT_AUTHENTICATED, DUPLICATE_NODE);
+            Set.of(
+                    NoticeCode.PEER_REFUSED_US.name(),
+                    PEER_NOT_AUTHENTICATED,
+                    DUPLICATE_NODE,
+                    PROTOCOL_MISMATCH);
 
     private static final Logger LOG = LoggerFactory.getLogger("watchdog");
 

@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.status;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -7,12 +8,17 @@ import org.pgwatchdog.core.effect.NoticeCode;
 
 /// Counters of this process since its start. Thread-safe.
 public final class ProcessCounters {
+    private final long startedNanos = System.nanoTime();
     private final Map<NoticeCode, LongAdder> notices = new ConcurrentSkipListMap<>();
     private final LongAdder steps = new LongAdder();
     private final LongAdder packetsReceived = new LongAdder();
     private final LongAdder packetsSent = new LongAdder();
     private final LongAdder sendFailures = new LongAdder();
     private final LongAdder connectFailures = new LongAdder();
+
+    public Duration uptime() {
+        return Duration.ofNanos(System.nanoTime() - startedNanos);
+    }
 
     public void stepDone() {
         steps.increment();

@@ -34,6 +34,7 @@ import org.pgwatchdog.vip.Region;
 /// @param duplicates the addresses of other hosts that try to join as a node
 /// @param at the wall clock when `cluster` was taken
 /// @param problems what lasts until somebody corrects a configuration, one line each
+/// @param uptime the time since the daemon has started
 public record StatusDocument(
         String version,
         ClusterSnapshot cluster,
@@ -47,7 +48,8 @@ public record StatusDocument(
         Function<NodeId, Optional<Boolean>> pgpoolUp,
         Function<NodeId, List<String>> duplicates,
         Instant at,
-        List<String> problems) {
+        List<String> problems,
+        Duration uptime) {
     public StatusDocument {
         suspicions = List.copyOf(suspicions);
         problems = List.copyOf(problems);
@@ -126,7 +128,8 @@ public record StatusDocument(
                 .put("name", local.name())
                 .put("state", local.state().label())
                 .put("code", local.state().code())
-                .put("role", roleOf(cluster, local));
+                .put("role", roleOf(cluster, local))
+                .put("uptimeMs", uptime.toMillis());
     }
 
     private JsonOut leaderJson(NodeSnapshot leader) {

@@ -9,13 +9,35 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.pgwatchdog.bridge.conf.OldRelease;
 
-/// Tells the release of this host's pgpool from its program file. The file is read and never run: any user can give a
-/// process that name.
-public final class PoolProgram {
+/// What the program file of Pgpool-II shows about its build. The file is read and never run: any user can give a process
+/// that name.
+///
+/// @param release empty for 4.3 and later
+/// @param hasHmac whether its watchdog signs packets with HMAC-SHA-256, and not with MD5
+public record PoolProgram(Optional<OldRelease> release, boolean hasHmac) {
     /// Each release has the name of a constellation, which its program prints with the version.
-    private static final String NAME_OF_4_2 = "chichiriboshi";
+    private static final Map<String, OldRelease> OLD_NAMES =
+            Map.of(
+                    "namameboshi", OldRelease.V3_2,
+                    "tokakiboshi", OldRelease.V3_3,
+                    "tataraboshi", OldRelease.V3_4,
+                    "ekieboshi", OldRelease.V3_5_TO_4_1,
+                    "subaruboshi", OldRelease.V3_5_TO_4_1,
+                    "amefuriboshi", OldRelease.V3_5_TO_4_1,
+                    "torokiboshi", OldRelease.V3_5_TO_4_1,
+                    "karasukiboshi", OldRelease.V3_5_TO_4_1,
+                    "chichiriboshi", OldRelease.V4_2);
+
+    /// The end of all these names. A file without it is something else, such as a wrapper script.
+    private static final String ANY_NAME = "boshi\0";
+
+    /// The function of OpenSSL that the watchdog calls, and the version text of a statically linked OpenSSL.
+    private static final List<String> SIGNS_OF_HMAC = List.of("HMAC_Init", "OpenSSL ");
 
     /// Where the packages of Debian and RHEL, and `make install`, put it.
     private static final List<String> PLACES =
@@ -24,19 +46,39 @@ public final class PoolProgram {
     /// The name stands among the constants, far before the data for debuggers. What follows is not read.
     private static final int BYTES_MAX = 8 << 20;
 
-    private PoolProgram() {}
+    /// Examines a program file; empty if it cannot be read, or is not Pgpool-II.
+    public static Optional<PoolProgram> read(Path file) {
+        return beginning(file).filter(text -> text.contains(ANY_NAME)).map(PoolProgram::of);
+    }
 
-    /// Whether the pgpool that runs is of 4.2, or else the installed one. False if there is none that can be read.
+    /// The program that is installed in one of the usual places.
     ///
     /// @param root the directory of the host's files, `/` for this host
-    public static boolean isOf42(Path root) {
-        List<Path> programs = running(root);
-        PLACES.forEach(place -> programs.add(root.resolve(place)));
-        return programs.stream()
-                .flatMap(program -> beginning(program).stream())
-                .findFirst()
-                .filter(text -> text.contains(NAME_OF_4_2))
-                .isPresent();
+    public static Optional<PoolProgram> installed(Path root) {
+        return first(PLACES.stream().map(root::resolve));
+    }
+
+    /// The program of a process that is named pgpool, or else the installed one.
+    public static Optional<PoolProgram> runningOrInstalled(Path root) {
+        return first(running(root).stream()).or(() -> installed(root));
+    }
+
+    /// Whether it is of this release.
+    public boolean is(OldRelease other) {
+        return release.equals(Optional.of(other));
+    }
+
+    private static PoolProgram of(String text) {
+        return new PoolProgram(
+                OLD_NAMES.entrySet().stream()
+                        .filter(name -> text.contains(name.getKey()))
+                        .map(Map.Entry::getValue)
+                        .findAny(),
+                SIGNS_OF_HMAC.stream().anyMatch(text::contains));
+    }
+
+    private static Optional<PoolProgram> first(Stream<Path> files) {
+        return files.flatMap(file -> read(file).stream()).findFirst();
     }
 
     private static List<Path> running(Path root) {

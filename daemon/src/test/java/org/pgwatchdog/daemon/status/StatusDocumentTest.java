@@ -84,6 +84,7 @@ class StatusDocumentTest {
         JsonObject json = json(document(Samples.snapshot(WatchdogState.LEADER)));
         assertThat(json.getAsJsonObject("local").get("role").getAsString()).isEqualTo("active");
         assertThat(json.getAsJsonObject("local").get("code").getAsInt()).isEqualTo(4);
+        assertThat(json.getAsJsonObject("local").get("uptimeMs").getAsLong()).isEqualTo(90_000);
         JsonObject leader = json.getAsJsonObject("leader");
         assertThat(leader.get("id").getAsInt()).isZero();
         assertThat(leader.get("since").getAsString()).isEqualTo("2026-01-31T11:59:57Z");
@@ -537,7 +538,8 @@ class StatusDocumentTest {
                 node -> node.equals(NodeId.of(1)) ? Optional.of(false) : Optional.empty(),
                 node -> node.value() == 1 ? List.of("192.0.2.14") : List.of(),
                 NOW,
-                List.of("node 0 refuses this node"));
+                List.of("node 0 refuses this node"),
+                Duration.ofSeconds(90));
     }
 
     private static JsonObject json(StatusDocument document) {

@@ -41,6 +41,7 @@ public final class HeartbeatReceiver implements AutoCloseable {
     private final Sink sink;
     private final Complaints complaints;
     private final List<Channel> channels = new ArrayList<>();
+    private volatile BiPredicate<InetAddress, byte[]> explainer = (_, _) -> false;
     private volatile BiPredicate<NodeId, InetAddress> ignored = (_, _) -> false;
 
     public HeartbeatReceiver(
@@ -81,6 +82,11 @@ public final class HeartbeatReceiver implements AutoCloseable {
         ignored = senders;
     }
 
+    /// Passes each datagram that cannot be decoded to `given`, which returns true if it has reported the cause. Thread-safe.
+    public void explainRejected(BiPredicate<InetAddress, byte[]> given) {
+        explainer = given;
+    }
+
     /// Adds a peer. Thread-safe.
     public void add(NodeAddress peer) {
         peers.add(peer);
@@ -100,16 +106,16 @@ public final class HeartbeatReceiver implements AutoCloseable {
     }
 
     private void read(ByteBuf content, InetSocketAddress source, MonotonicTime now) {
-        if (!dialect.hasSize(content.readableBytes())) {
-            reject(RejectReason.SIZE, source, content.readableBytes() + " bytes");
+        byte[] datagram = ByteBufUtil.getBytes(content);
+        if (!dialect.hasSize(datagram.length)) {
+            rejectUndecoded(RejectReason.SIZE, source, datagram, datagram.length + " bytes");
             return;
         }
-        byte[] datagram = ByteBufUtil.getBytes(content);
         HeartbeatDialect.Sign heartbeat;
         try {
             heartbeat = dialect.decode(datagram);
         } catch (ProtocolException e) {
-            reject(reasonOf(datagram), source, String.valueOf(e.getMessage()));
+            rejectUndecoded(reasonOf(datagram), source, datagram, String.valueOf(e.getMessage()));
             return;
         }
         Optional<NodeId> peer = peerOf(heartbeat, source);
@@ -148,6 +154,15 @@ public final class HeartbeatReceiver implements AutoCloseable {
             }
         }
         return Optional.empty();
+    }
+
+    private void rejectUndecoded(
+            RejectReason reason, InetSocketAddress source, byte[] datagram, String why) {
+        if (explainer.test(source.getAddress(), datagram)) {
+            counters.countRejected(RejectReason.MALFORMED);
+        } else {
+            reject(reason, source, why);
+        }
     }
 
     private void reject(RejectReason reason, InetSocketAddress source, String why) {

@@ -35,7 +35,14 @@ public final class ConfConversion {
     /// Converts one file. The nodes are numbered in the order of their hosts and ports, which is the same in every
     /// node's file.
     public static ConversionResult convertInOrder(Path file) {
-        return convert(file, OptionalInt.empty(), Optional.empty());
+        return convertInOrder(file, Optional.empty());
+    }
+
+    /// The same for a file of a known release.
+    ///
+    /// @param from the release; empty to recognize it by the parameters
+    public static ConversionResult convertInOrder(Path file, Optional<OldRelease> from) {
+        return convert(file, OptionalInt.empty(), from);
     }
 
     /// The hosts with their node numbers, for messages.

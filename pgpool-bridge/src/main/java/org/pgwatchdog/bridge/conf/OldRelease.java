@@ -33,7 +33,6 @@ public enum OldRelease {
                     "failover_on_backend_error",
                     "failover_require_consensus",
                     "failover_when_quorum_exists",
-                    "health_check_database",
                     "health_check_test",
                     "if_cmd_path",
                     "log_client_messages",
@@ -41,7 +40,6 @@ public enum OldRelease {
                     "relcache_query_target",
                     "reserved_connections",
                     "serialize_accept",
-                    "sr_check_database",
                     "ssl_ca_cert_dir",
                     "ssl_dh_params_file",
                     "ssl_ecdh_curve",
@@ -50,6 +48,10 @@ public enum OldRelease {
                     "wd_ipc_socket_dir",
                     "wd_monitoring_interfaces_list",
                     "wd_priority");
+
+    /// Parameters of 3.5 that operators also add to older files, where they are ignored.
+    private static final Set<String> USUALLY_FROM_3_5 =
+            Set.of("health_check_database", "sr_check_database");
 
     private static final Set<String> FROM_3_4 =
             Set.of(
@@ -102,10 +104,12 @@ public enum OldRelease {
         };
     }
 
-    /// The oldest release that has all parameters of the configuration.
+    /// The oldest release that has all parameters of the configuration. This is a guess, because Pgpool-II ignores the
+    /// parameters that it does not know.
     public static OldRelease of(PgpoolConf conf) {
         Set<String> names = names(conf);
-        if (hasAny(names, FROM_3_5)) {
+        if (hasAny(names, FROM_3_5)
+                || (hasAny(names, USUALLY_FROM_3_5) && !names.contains("ifconfig_path"))) {
             return V3_5_TO_4_1;
         }
         if (hasAny(names, FROM_3_4)) {

@@ -54,6 +54,12 @@ public record Status(
         return node.id() == local.id();
     }
 
+    /// Whether there are other nodes, but none of them has joined this one.
+    public boolean isIsolated() {
+        return nodes.size() > 1
+                && nodes.stream().noneMatch(node -> !isLocal(node) && node.hasJoined());
+    }
+
     /// The warnings of the failover forecast, except those that are already the trouble of their backend.
     public List<Warning> additionalWarnings() {
         return failover == null
@@ -76,7 +82,7 @@ public record Status(
     /// @param pending whether a newer check is still in progress
     public record Clients(String state, String detail, boolean pending) {}
 
-    public record Local(int id, String state, String role) {}
+    public record Local(int id, String state, String role, long uptimeMs) {}
 
     public record Leader(int id, String name, String since, long term) {}
 
@@ -189,6 +195,11 @@ public record Status(
 
         public boolean isActive() {
             return "active".equals(role);
+        }
+
+        /// Whether the daemon counts it as a running node.
+        public boolean hasJoined() {
+            return !List.of("DEAD", "LOST", "SHUTDOWN").contains(state);
         }
 
         public boolean isNative() {

@@ -17,6 +17,7 @@ import org.pgwatchdog.bridge.conf.ConversionResult;
 import org.pgwatchdog.bridge.conf.NodeKey;
 import org.pgwatchdog.bridge.conf.OldRelease;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
+import org.pgwatchdog.daemon.wiring.PoolProgram;
 
 /// The current configuration of this host: pgpool.conf, and over it pgwatchdog's own file.
 ///
@@ -27,6 +28,7 @@ import org.pgwatchdog.bridge.conf.PgpoolConf;
 /// @param converted the text with current names, if the daemon needs such a file
 /// @param ownFile the path of pgwatchdog's file, which may not exist yet
 /// @param own the content of [#presentOwn], if there is such a file
+/// @param program the Pgpool-II that reads pgpool.conf, if it was found
 record Configuration(
         Path poolFile,
         PgpoolConf original,
@@ -34,19 +36,25 @@ record Configuration(
         Optional<OldRelease> release,
         Optional<String> converted,
         Path ownFile,
-        Optional<PgpoolConf> own) {
+        Optional<PgpoolConf> own,
+        Optional<PoolProgram> program) {
     static final String FOLLOW_PRIMARY = "follow_primary_command";
+
+    static final String PROTOCOL = "watchdog_protocol";
 
     /// The name of the converted file, beside pgwatchdog's own file.
     private static final String CONVERTED = "pgpool.conf";
 
-    static Configuration read(Path poolFile, Path ownFile) throws SetupRefusal, IOException {
+    static Configuration read(Path poolFile, Path ownFile, Optional<PoolProgram> program)
+            throws SetupRefusal, IOException {
         PgpoolConf original = readable(poolFile);
         Path present = presentOwn(poolFile, ownFile);
         Optional<PgpoolConf> own =
                 Files.exists(present) ? Optional.of(readable(present)) : Optional.empty();
         Optional<OldRelease> release =
-                Optional.of(original).filter(OldRelease::needsConversion).map(OldRelease::of);
+                Optional.of(original)
+                        .filter(OldRelease::needsConversion)
+                        .map(conf -> releaseOf(conf, ownFile, own, program));
         boolean isNode = original.find(NodeKey.HOST.old(1)).isPresent();
         if (isNode && release.equals(Optional.of(OldRelease.V3_2))) {
             throw new SetupRefusal(
@@ -56,9 +64,9 @@ record Configuration(
         boolean isLegacy = isNode && !release.equals(Optional.of(OldRelease.V3_5_TO_4_1));
         if (release.isEmpty() || isLegacy) {
             return new Configuration(
-                    poolFile, original, original, release, Optional.empty(), ownFile, own);
+                    poolFile, original, original, release, Optional.empty(), ownFile, own, program);
         }
-        String converted = convert(poolFile);
+        String converted = convert(poolFile, release);
         Path copy = Files.createTempFile("pgwatchdog-setup", ".conf");
         try {
             Files.write(copy, converted.getBytes(StandardCharsets.ISO_8859_1));
@@ -69,10 +77,35 @@ record Configuration(
                     release,
                     Optional.of(converted),
                     ownFile,
-                    own);
+                    own,
+                    program);
         } finally {
             Files.delete(copy);
         }
+    }
+
+    /// The release for a file with the old parameter names. The names alone can mislead, because every release tolerates
+    /// unknown parameters, so the program decides. A node that is already configured keeps its protocol, because its peers use it.
+    private static OldRelease releaseOf(
+            PgpoolConf conf,
+            Path ownFile,
+            Optional<PgpoolConf> own,
+            Optional<PoolProgram> program) {
+        OldRelease release =
+                program.flatMap(PoolProgram::release)
+                        .filter(found -> found != OldRelease.V4_2)
+                        .orElseGet(() -> OldRelease.of(conf));
+        Optional<String> protocol =
+                own.flatMap(file -> file.value(PROTOCOL))
+                        .or(() -> conf.value(PROTOCOL))
+                        .filter(value -> value.equals("3"));
+        if (protocol.isPresent()) {
+            return release == OldRelease.V3_3 ? release : OldRelease.V3_4;
+        }
+        boolean isNode = conf.find(NodeKey.HOST.old(1)).isPresent();
+        return isNode && Files.exists(ownFile.resolveSibling(CONVERTED))
+                ? OldRelease.V3_5_TO_4_1
+                : release;
     }
 
     /// The file that has pgwatchdog's lines so far: its own, or one beside pgpool.conf, where it was before there were
@@ -91,8 +124,8 @@ record Configuration(
         return release.isPresent() && converted.isEmpty();
     }
 
-    private static String convert(Path file) throws SetupRefusal {
-        return switch (ConfConversion.convertInOrder(file)) {
+    private static String convert(Path file, Optional<OldRelease> release) throws SetupRefusal {
+        return switch (ConfConversion.convertInOrder(file, release)) {
             case ConversionResult.Converted done -> done.content();
             case ConversionResult.Refused(List<ConfProblem> problems) ->
                     throw new SetupRefusal(problems);
@@ -100,10 +133,10 @@ record Configuration(
     }
 
     /// The converted file that results from the content `changed` of pgpool.conf.
-    static String convert(byte[] changed) throws SetupRefusal, IOException {
+    String convert(byte[] changed) throws SetupRefusal, IOException {
         Path copy = Files.createTempFile("pgwatchdog-setup", ".conf");
         try {
-            return convert(Files.write(copy, changed));
+            return convert(Files.write(copy, changed), release);
         } finally {
             Files.delete(copy);
         }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.daemon.wiring.PoolProgram;
 
 /// What `setup` finds out about this host.
 ///
@@ -33,7 +34,12 @@ record Host(
     /// @param conf the file given by its option `-f`; empty if it uses the compiled-in default
     /// @param user the user who runs it
     /// @param service its unit, without `.service`; empty if systemd did not start it
-    record Pool(Optional<Path> conf, String user, Optional<String> service) {}
+    /// @param program empty if its program file cannot be read
+    record Pool(
+            Optional<Path> conf,
+            String user,
+            Optional<String> service,
+            Optional<PoolProgram> program) {}
 
     /// One address of this host.
     record Network(String device, InetAddress address, int prefixLength) {

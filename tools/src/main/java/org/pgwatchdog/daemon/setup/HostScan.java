@@ -26,6 +26,7 @@ import org.pgwatchdog.command.Account;
 import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.daemon.setup.Host.Network;
 import org.pgwatchdog.daemon.setup.Host.Pool;
+import org.pgwatchdog.daemon.wiring.PoolProgram;
 
 /// Examines this host's processes, units and addresses. Changes nothing and sends nothing.
 final class HostScan {
@@ -119,7 +120,8 @@ final class HostScan {
                             new Pool(
                                     conf(process, words),
                                     Files.getOwner(process).getName(),
-                                    service(process)));
+                                    service(process),
+                                    PoolProgram.read(process.resolve("exe"))));
                 }
             } catch (IOException _) {
                 // The process has ended, or belongs to another user.

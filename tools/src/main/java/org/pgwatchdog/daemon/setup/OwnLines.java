@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.bridge.conf.BridgeSettings.Commands;
 import org.pgwatchdog.bridge.conf.FormerDefaults;
+import org.pgwatchdog.bridge.conf.OldRelease;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
 import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.daemon.wiring.PoolProgram;
@@ -91,11 +92,23 @@ record OwnLines(Configuration conf, OwnFile own) {
                 + " into it ('' if another tool promotes)";
     }
 
-    /// Adds the lines that an old release's pgpool.conf requires.
-    void release(SetupRequest request) {
+    /// Adds the lines that the release and the build of Pgpool-II require.
+    ///
+    /// @return a note if the protocol of this node is not that of its Pgpool-II
+    Optional<String> release(SetupRequest request) {
+        boolean usesMd5 = conf.program().filter(program -> !program.hasHmac()).isPresent();
+        if (isNative()
+                && usesMd5
+                && conf.text("wd_authkey").isPresent()
+                && conf.poolValue("wd_auth_method").isEmpty()) {
+            own.add(
+                    "wd_auth_method",
+                    "md5",
+                    "the built-in watchdog of this Pgpool-II was built without HMAC-SHA-256");
+        }
         if (conf.isLegacy()) {
             own.add(
-                    "watchdog_protocol",
+                    Configuration.PROTOCOL,
                     "3",
                     "the other nodes are built-in watchdogs of Pgpool-II 3.3 or 3.4");
         } else if (conf.converted().isPresent()) {
@@ -104,7 +117,8 @@ record OwnLines(Configuration conf, OwnFile own) {
                     "pool_passwd",
                     request.inHost(conf.poolFile().resolveSibling(passwords)),
                     "where pgpool has it");
-        } else if (isNative() && PoolProgram.isOf42(request.root())) {
+        } else if (isNative()
+                && conf.program().filter(program -> program.is(OldRelease.V4_2)).isPresent()) {
             // Or the rule for failovers would change with the leader.
             FormerDefaults.missingIn(conf.pool())
                     .forEach((key, value) ->
@@ -113,6 +127,24 @@ record OwnLines(Configuration conf, OwnFile own) {
                                     value,
                                     "the default of the built-in watchdog in Pgpool-II 4.2; it changed in 4.3"));
         }
+        return otherProtocol();
+    }
+
+    /// An earlier `setup` may have guessed the wrong protocol, but the nodes may also use it on purpose.
+    private Optional<String> otherProtocol() {
+        Optional<OldRelease> installed = conf.program().flatMap(PoolProgram::release);
+        boolean isOld =
+                installed.equals(Optional.of(OldRelease.V3_3))
+                        || installed.equals(Optional.of(OldRelease.V3_4));
+        if (isOld && conf.converted().isPresent()) {
+            return Optional.of(
+                    "this node uses the watchdog protocol of 3.5 and later, but its Pgpool-II is of release "
+                            + installed.get()
+                            + ". To join built-in watchdogs of that release, delete "
+                            + conf.readFile()
+                            + " and run setup again");
+        }
+        return Optional.empty();
     }
 
     /// Whether this node has been a native watchdog until now.

@@ -47,9 +47,7 @@ final class PoolChanges {
             edit.set("failover_on_backend_error", "off");
             // Without the line it is on in 4.3.5 and 4.5.0, among others, whatever their sample
             // says.
-            if (!value(ON_SHUTDOWN)
-                    .map(PgpoolConf::isOff)
-                    .orElse(OldRelease.isOld(conf.original()))) {
+            if (!value(ON_SHUTDOWN).map(PgpoolConf::isOff).orElseGet(() -> isBefore43(conf))) {
                 edit.set(ON_SHUTDOWN, "off");
             }
         }
@@ -111,6 +109,12 @@ final class PoolChanges {
             edit.set(LISTEN, "*");
         }
         return isClosed;
+    }
+
+    private static boolean isBefore43(Configuration conf) {
+        return conf.program()
+                .map(program -> program.release().isPresent())
+                .orElseGet(() -> OldRelease.isOld(conf.original()));
     }
 
     private static boolean isShort(Optional<String> time) {

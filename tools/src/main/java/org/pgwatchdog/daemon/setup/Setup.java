@@ -20,6 +20,7 @@ import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.daemon.setup.FileChange.Access;
 import org.pgwatchdog.daemon.setup.Host.Pool;
 import org.pgwatchdog.daemon.wiring.OwnAddress;
+import org.pgwatchdog.daemon.wiring.PoolProgram;
 
 /// Determines what the service needs to run beside the pgpool of this host, and plans the missing files.
 public final class Setup {
@@ -48,7 +49,12 @@ public final class Setup {
         this.host = host;
         this.directory = request.root().resolve("etc/pgwatchdog");
         this.pool = PoolFile.runningWith(poolFile, request, host);
-        this.conf = Configuration.read(poolFile, directory.resolve("pgwatchdog.conf"));
+        this.conf =
+                Configuration.read(
+                        poolFile,
+                        directory.resolve("pgwatchdog.conf"),
+                        pool.flatMap(Pool::program)
+                                .or(() -> PoolProgram.installed(request.root())));
         this.key = new SetupKey(conf, request);
         this.roles = new RoleLines(conf, request, key);
     }
@@ -93,7 +99,7 @@ public final class Setup {
         introduce(nodes, node);
         new VipLines(conf, host, notes).addTo(own, request.vip(), nodes.get(node.id()));
         key(own);
-        lines.release(request);
+        lines.release(request).ifPresent(notes::add);
         conf.converted().ifPresent(this::convert);
         lines.commands();
         new WitnessLines(conf, request, notes).addTo(own);
@@ -393,7 +399,7 @@ public final class Setup {
             files.add(changes.file());
             if (conf.converted().isPresent()) {
                 files.removeIf(change -> change.file().equals(conf.readFile()));
-                addConverted(Configuration.convert(changes.file().content()));
+                addConverted(conf.convert(changes.file().content()));
             }
         }
         if (request.editsPool() && pcpLine.isPresent()) {

@@ -10,13 +10,18 @@ import java.util.Optional;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
+import org.pgwatchdog.daemon.doctor.check.Result;
 
 /// `delegate-ip`: all nodes that the running daemon knows have the same virtual IP, and the daemon has found no other
 /// machine that uses it.
 record DelegateIpCheck(WatchdogSettings settings, DaemonView daemon) {
     List<CheckFinding> look() {
         String here = settings.vip().delegateIp().orElse("");
-        return finding(here, daemon.status().map(Status::vip)).alone();
+        CheckFinding finding = finding(here, daemon.status().map(Status::vip));
+        return finding.result() == Result.OK
+                        && daemon.status().filter(Status::isIsolated).isPresent()
+                ? skipped("no other node has joined this one").alone()
+                : finding.alone();
     }
 
     /// @param here `delegate_ip` from the configuration files

@@ -50,6 +50,9 @@ final class HeartbeatsCheck {
                                         + "/udp, then --reload), and in any firewall between the nodes"));
             }
         }
+        if (found.isEmpty() && known.get().isIsolated()) {
+            return skipped("no other node has joined this one").alone();
+        }
         return okIfNone(
                 found, "UDP " + port + ": heartbeats are received from all connected nodes");
     }

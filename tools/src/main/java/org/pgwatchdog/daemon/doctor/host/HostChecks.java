@@ -1,7 +1,5 @@
 package org.pgwatchdog.daemon.doctor.host;
 
-import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
-
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -85,15 +83,10 @@ public final class HostChecks {
 
     /// @param known the status of the running daemon, which knows who refuses it
     static List<CheckFinding> peers(NetworkChecks network, Optional<Status> known) {
-        Stream<CheckFinding> refusals =
-                known.map(Status::problems).orElse(List.of()).stream()
-                        .map(problem ->
-                                fail(
-                                        problem,
-                                        problem.contains("duplicate")
-                                                ? "let only one host run as that node"
-                                                : "check wd_authkey first, which must be the same on all nodes"));
-        return Stream.concat(refusals, network.peers().stream()).toList();
+        return Stream.concat(
+                        known.map(PeersCheck::findings).orElse(List.of()).stream(),
+                        network.peers(known).stream())
+                .toList();
     }
 
     private static List<Check> databases(

@@ -18,6 +18,7 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings.Partition.Target;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.PartitionAction;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.model.NodeAddress;
+import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
 import org.pgwatchdog.daemon.reach.TcpProbe;
@@ -31,15 +32,20 @@ record NetworkChecks(WatchdogSettings settings) {
     /// Time limit for a trusted server's answer to a ping.
     private static final Duration PING_MAX = Duration.ofSeconds(5);
 
-    List<CheckFinding> peers() {
-        List<CheckFinding> findings = sideBySide(settings.cluster().remotes(), NetworkChecks::peer);
+    /// @param known the status of the running daemon
+    List<CheckFinding> peers(Optional<Status> known) {
+        List<CheckFinding> findings =
+                sideBySide(settings.cluster().remotes(), node -> peer(node, known));
         return okIfNone(findings, "there are no other nodes");
     }
 
-    private static CheckFinding peer(NodeAddress node) {
+    private static CheckFinding peer(NodeAddress node, Optional<Status> known) {
         String where = "node " + node.id() + " at " + new Endpoint(node.host(), node.wdPort());
         return switch (TcpProbe.of(node.host(), node.wdPort(), CheckLimits.CONNECT_MAX)) {
-            case TcpProbe.Answered _ -> ok(where + " answers");
+            case TcpProbe.Answered _ ->
+                    known.flatMap(status ->
+                                    PeersCheck.unjoined(status, node.host(), node.wdPort(), where))
+                            .orElse(ok(where + " answers"));
             case TcpProbe.Refused _ ->
                     warn(
                             where

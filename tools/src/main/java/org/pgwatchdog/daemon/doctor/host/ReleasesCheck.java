@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.FormerDefaults;
+import org.pgwatchdog.bridge.conf.OldRelease;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.client.Status;
@@ -24,20 +25,39 @@ import org.pgwatchdog.daemon.wiring.PoolProgram;
 record ReleasesCheck(NodeSubject subject, DaemonView daemon) {
     List<CheckFinding> look() {
         WatchdogSettings settings = subject.settings();
+        Optional<Status> known = daemon.status();
         if (settings.peers().protocol() == WatchdogSettings.Protocol.V3) {
             return old(settings.cluster().nodes().size(), !settings.auth().key().isEmpty()).alone();
         }
-        Optional<Status> known = daemon.status();
+        if (known.filter(Status::isIsolated).isPresent()) {
+            return isolated(PoolProgram.runningOrInstalled(Path.of("/"))).alone();
+        }
         List<CheckFinding> found = new ArrayList<>(findings(known));
         defaults(
                         FormerDefaults.missingIn(PgpoolConf.read(subject.files())),
                         known,
-                        () -> PoolProgram.isOf42(Path.of("/")))
+                        () ->
+                                PoolProgram.runningOrInstalled(Path.of("/"))
+                                        .filter(program -> program.is(OldRelease.V4_2))
+                                        .isPresent())
                 .ifPresent(finding -> {
                     found.removeIf(other -> other.result() != finding.result());
                     found.add(finding);
                 });
         return found;
+    }
+
+    /// The finding for a node with the current protocol that no other node has joined.
+    static CheckFinding isolated(Optional<PoolProgram> local) {
+        return local.flatMap(PoolProgram::release)
+                .filter(release -> release == OldRelease.V3_3 || release == OldRelease.V3_4)
+                .map(release ->
+                        warn(
+                                "no other node has joined this one, whose Pgpool-II is of release "
+                                        + release
+                                        + ": built-in watchdogs of that release use another protocol",
+                                "if the other nodes are such watchdogs, see \"Choosing the protocol\" in docs/legacy.md"))
+                .orElse(skipped("no other node has joined this one"));
     }
 
     /// The finding if natives of 4.2 are there, and lines are missing that mean something else to them.
@@ -72,8 +92,8 @@ record ReleasesCheck(NodeSubject subject, DaemonView daemon) {
     static CheckFinding old(int nodes, boolean hasKey) {
         return hasKey && nodes > 2
                 ? warn(
-                        "built-in watchdogs of 3.3 and 3.4 that start while two or more other nodes"
-                                + " are running mix up the hashes of wd_authkey, and may exit with code 3",
+                        "built-in watchdogs of 3.3 and 3.4 mix up the hashes of wd_authkey in a cluster of three or"
+                                + " more nodes; if two of them remain, one may refuse the other, which then exits with code 3",
                         "start them again; or block untrusted hosts from wd_port, and set wd_authkey = '' on all nodes")
                 : ok("no known problem with this cluster configuration");
     }

@@ -51,7 +51,8 @@ class HeartbeatsCheckTest {
 
     private static List<CheckFinding> findings(String node) {
         String status =
-                "{\"local\":{\"id\":0},\"nodes\":[{\"id\":0,\"state\":\"STANDBY\",\"inStateMs\":60000},{\"id\":1,"
+                "{\"local\":{\"id\":0},\"nodes\":[{\"id\":0,\"state\":\"STANDBY\",\"inStateMs\":60000},"
+                        + "{\"id\":2,\"state\":\"STANDBY\"},{\"id\":1,"
                         + node
                         + "}]}";
         return HeartbeatsCheck.findings(
