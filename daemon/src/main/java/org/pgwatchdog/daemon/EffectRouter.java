@@ -37,10 +37,12 @@ final class EffectRouter implements CoreLoop.Route<Event, Effect> {
     /// The drivers that only the generation of 3.5 and later has.
     ///
     /// @param heard is told the sender of each packet
+    /// @param starting is told each built-in watchdog that has just started
     /// @param witness empty without a witness store
     record ModernDrivers(
             Driver.Peers peers,
             Consumer<NodeId> heard,
+            Consumer<NodeId> starting,
             Driver.Votes votes,
             Driver.Clients clients,
             Optional<Driver.Witness> witness) {}
@@ -64,7 +66,7 @@ final class EffectRouter implements CoreLoop.Route<Event, Effect> {
 
     @Override
     public void carryOut(CoreLoop.Step<Event, Effect> step) {
-        count(step.event());
+        note(step.event());
         watchers.takeovers().note(step.now(), step.event());
         step.effects().forEach(this::route);
         observe(step.now(), step.effects());
@@ -131,12 +133,16 @@ final class EffectRouter implements CoreLoop.Route<Event, Effect> {
                 () -> new IllegalStateException("the legacy core has no driver for this effect"));
     }
 
-    private void count(Event event) {
+    /// Counts the event, and tells the life check what it shows about a peer.
+    private void note(Event event) {
         ProcessCounters figures = watchers.figures();
         figures.stepDone();
         if (event instanceof Event.MessageReceived(var peer, _, _)) {
             figures.packetReceived();
             modern().heard().accept(peer);
+        } else if (event instanceof Event.PeerAccepted(var peer, _, var info)
+                && info.isStartingNative()) {
+            modern().starting().accept(peer);
         } else if (event instanceof Event.SendFailed) {
             figures.sendFailed();
         } else if (event instanceof Event.ConnectFailed) {

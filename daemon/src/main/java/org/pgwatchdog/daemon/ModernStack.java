@@ -106,6 +106,7 @@ final class ModernStack implements ProtocolStack {
                                 new EffectRouter.ModernDrivers(
                                         mesh,
                                         lifecheck::heardOnLink,
+                                        lifecheck::forget,
                                         votes::persist,
                                         ipc::reply,
                                         witness.map(Driver.Witness.class::cast))),
@@ -127,6 +128,7 @@ final class ModernStack implements ProtocolStack {
     @Override
     public void listen(WatchdogSettings settings) throws IOException {
         excludeDuplicates();
+        lifecheck.explainRejectedHeartbeats(security.mismatch()::explains);
         // Peers first, since a native connects back before anything else (protocol v4, 3.7).
         mesh.listen(NodeListeners.addressOf(settings.peers()));
         ipc.start();

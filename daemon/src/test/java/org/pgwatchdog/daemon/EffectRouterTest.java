@@ -19,6 +19,7 @@ import org.pgwatchdog.core.message.FailoverOperation;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.FailoverResult;
 import org.pgwatchdog.core.message.IpcReply;
+import org.pgwatchdog.core.message.NodeInfo;
 import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.message.PeerMessageType;
 import org.pgwatchdog.core.model.BackendState;
@@ -63,6 +64,7 @@ class EffectRouterTest {
                             new EffectRouter.ModernDrivers(
                                     new RecordingPeers(),
                                     peer -> done.add("heard " + peer),
+                                    peer -> done.add("starting " + peer),
                                     record -> done.add("persist " + record.term()),
                                     (client, reply) -> done.add("reply " + client + " " + reply),
                                     Optional.of(new RecordingWitness()))),
@@ -169,6 +171,37 @@ class EffectRouterTest {
         route(Stream.generate(() -> notice).limit(500).toArray(Effect[]::new));
         assertThat(history.entries()).hasSizeLessThan(10);
         assertThat(figures.notices(NoticeCode.BEACON_MISSED)).isEqualTo(500);
+    }
+
+    @Test
+    void lifeCheckIsToldOnlyOfABuiltInWatchdogThatHasJustStarted() {
+        accept(WatchdogState.STANDBY);
+        assertThat(done).isEmpty();
+
+        accept(WatchdogState.LOADING);
+        assertThat(done).containsExactly("starting " + ONE);
+    }
+
+    private void accept(WatchdogState state) {
+        NodeInfo info =
+                new NodeInfo(
+                        "4.7.2",
+                        1,
+                        2,
+                        state,
+                        9000,
+                        9999,
+                        1,
+                        Optional.of(ONE),
+                        "",
+                        "b",
+                        "",
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty());
+        router.carryOut(
+                new CoreLoop.Step<>(
+                        new MonotonicTime(1), new Event.PeerAccepted(ONE, 1, info), List.of()));
     }
 
     private void route(Effect... effects) {

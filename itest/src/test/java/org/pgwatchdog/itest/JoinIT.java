@@ -14,7 +14,6 @@ import org.pgwatchdog.itest.cluster.Measurements;
 import org.pgwatchdog.itest.cluster.Mix;
 import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.RunningCluster;
-import org.pgwatchdog.itest.cluster.Timings;
 import org.pgwatchdog.itest.net.Safety;
 
 /// Nodes come to a cluster that is already there, go, and come back.
@@ -25,16 +24,13 @@ class JoinIT extends OwnClusterScenario {
     /// What clients may notice of standbys coming and going: nothing but a busy machine.
     private static final Duration HICCUP = Duration.ofSeconds(2);
 
-    /// A built-in watchdog joins before it sends its first heartbeat. With the shortest deadtime, it would be declared lost meanwhile.
-    private static final Timings TIMINGS = new Timings(1, 1, 10);
-
     private RunningCluster cluster;
 
     @ParameterizedTest(name = "{0} founded by {1}")
     @MethodSource("org.pgwatchdog.itest.LedCluster#mixed")
     void nodesJoinARunningLeaderAndReturnAfterRestarts(Mix mix, NodeKind kind) {
         label = mix + "-founded-by-" + kind;
-        cluster = slot.fresh(ClusterPlan.of(mix, kind).with(TIMINGS));
+        cluster = slot.fresh(ClusterPlan.of(mix, kind));
 
         ClusterNode leader = found(kind);
         cluster.nodes().stream().filter(node -> !node.isRunning()).forEach(ClusterNode::start);

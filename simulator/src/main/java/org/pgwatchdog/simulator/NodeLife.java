@@ -327,6 +327,9 @@ final class NodeLife {
         if (event instanceof Event.MessageReceived(var peer, _, _)) {
             heartbeats.heardOnLink(peer);
         }
+        if (event instanceof Event.PeerAccepted(var peer, _, var info) && info.isStartingNative()) {
+            heartbeats.forget(peer);
+        }
         if (event instanceof Event.MessageReceived(var from, var id, PeerMessage.Candidacy asked)) {
             askedVotes.put(from, new AskedVote(id, asked.term()));
         }

@@ -135,6 +135,13 @@ final class SimHeartbeats {
         }
     }
 
+    /// Discards what is known of a peer that has started again.
+    void forget(NodeId peer) {
+        detector.forget(peer);
+        dead.remove(peer);
+        lost.remove(peer);
+    }
+
     /// Records which dead nodes the core has marked as lost.
     void coreKnows(ClusterSnapshot snapshot) {
         for (NodeId node : dead) {

@@ -143,6 +143,10 @@ final class EventIntake {
         WatchdogState before = node.state();
         node.inboundOpened();
         node.received(cluster.now());
+        if (info.state() == WatchdogState.LOADING) {
+            // A new process does not know whom its predecessor had lost.
+            node.lostUs(false);
+        }
         node.hear(info, cluster.now());
         leases.heard(node, info);
         cluster.restoreMembership(node);

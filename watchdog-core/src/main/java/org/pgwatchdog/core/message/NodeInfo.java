@@ -74,4 +74,10 @@ public record NodeInfo(
     public boolean understandsReload() {
         return dataVersionMajor >= 1 && dataVersionMinor >= 1;
     }
+
+    /// Whether the sender is a built-in watchdog that has just started. It sends no heartbeats, and its Pgpool-II answers no
+    /// queries, until it has joined the cluster.
+    public boolean isStartingNative() {
+        return state == WatchdogState.LOADING && extension.isEmpty();
+    }
 }
