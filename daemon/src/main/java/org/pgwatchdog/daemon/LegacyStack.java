@@ -32,6 +32,7 @@ import org.pgwatchdog.daemon.loop.Core;
 import org.pgwatchdog.daemon.loop.CoreLoop;
 import org.pgwatchdog.daemon.loop.FlightOrigin;
 import org.pgwatchdog.daemon.loop.FlightRecorder;
+import org.pgwatchdog.daemon.peer.ProtocolMismatch;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.lifecheck.Lifecheck;
@@ -157,7 +158,11 @@ final class LegacyStack implements ProtocolStack {
 
     @Override
     public void listen(WatchdogSettings settings) throws IOException {
-        peers.listen(NodeListeners.addressOf(settings.peers()));
+        var mismatch =
+                new ProtocolMismatch(
+                        WatchdogSettings.Protocol.V3, authentication, parts.watchers().log()::tell);
+        lifecheck.explainRejectedHeartbeats(mismatch::explains);
+        peers.listen(NodeListeners.addressOf(settings.peers()), mismatch);
     }
 
     @Override

@@ -39,6 +39,8 @@ class OldNativesIT extends OwnClusterScenario {
     /// What natives say when something is not as they expect it.
     private static final List<String> COMPLAINTS = List.of("ERROR", "WARNING", "FATAL", "PANIC");
 
+    private static final int STARTS = 50;
+
     private static final Duration AT_REST =
             Duration.ofSeconds(Integer.getInteger("itest.rest", 20));
 
@@ -141,6 +143,25 @@ class OldNativesIT extends OwnClusterScenario {
 
         cluster.awaitOneCluster(cluster.timings().coldStart());
         cluster.awaitClients();
+    }
+
+    /// A starting built-in watchdog writes to both peers at once and mixes up the hashes, above all on a busy host.
+    @Test
+    void aNativeWithTheKeyIsNeverRefused() {
+        label = "old-starts";
+        ClusterPlan plan = ClusterPlan.of(Mix.NJJ, NodeKind.JAVA).asLegacy();
+        RunningCluster cluster = slot.healthy(plan, NodeKind.JAVA);
+        ClusterNode old = cluster.nodesOf(NodeKind.NATIVE).getFirst();
+
+        for (int start = 0; start < STARTS; start++) {
+            old.stopGracefully();
+            old.start();
+        }
+
+        cluster.awaitOneCluster(plan.timings().join());
+        for (ClusterNode node : cluster.nodesOf(NodeKind.JAVA)) {
+            assertThat(node.log().lines()).noneMatch(line -> line.contains("does not match"));
+        }
     }
 
     @ParameterizedTest(name = "the stranger is {0}")

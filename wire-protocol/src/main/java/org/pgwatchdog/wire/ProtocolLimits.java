@@ -73,9 +73,9 @@ public final class ProtocolLimits {
     /// Characters of a PCP user's name (`MAX_USER_PASSWD_LEN`). Beyond: refused.
     public static final int PCP_USER_LENGTH_MAX = 128;
 
-    /// How far back, in microseconds, other send times are tried if the hash of a legacy request does not match the
-    /// packet's own. Native nodes that write to several peers at once mix up the times of their copies by 3 to 64
-    /// microseconds (protocol v3, 7.6). Beyond: the hash is wrong. The limit bounds the cost of a forged packet.
+    /// How far back, in microseconds, other send times are tried at once if the hash of a legacy request does not match the
+    /// packet's own. On an idle host, a built-in watchdog that writes to several peers mixes up the times of its copies by 3
+    /// to 64 microseconds (protocol v3, 7.6). The limit bounds the work that a forged packet causes on the receiving thread.
     public static final int LEGACY_HASH_RACE_MICROS = 128;
 
     /// How far, in seconds, the send time of a signed legacy request may be from this node's wall clock. Native nodes

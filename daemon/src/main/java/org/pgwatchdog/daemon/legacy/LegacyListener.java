@@ -15,6 +15,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.legacy.LegacyEvent;
 import org.pgwatchdog.daemon.peer.PeerSockets;
+import org.pgwatchdog.daemon.peer.ProtocolMismatch;
 import org.pgwatchdog.wire.ProtocolException;
 import org.pgwatchdog.wire.legacy.LegacyGeneration;
 
@@ -56,13 +57,15 @@ final class LegacyListener implements InboundRequest.Owner {
     ///
     /// @return the bound address, with the actual port if port 0 was requested
     /// @throws IOException naming the address that cannot be bound
-    InetSocketAddress bind(InetSocketAddress address) throws IOException {
+    InetSocketAddress bind(InetSocketAddress address, ProtocolMismatch mismatch)
+            throws IOException {
         ServerBootstrap bootstrap =
                 PeerSockets.listening(
                         loop,
-                        pipeline ->
-                                new InboundRequest(++lastExchange, this)
-                                        .install(pipeline, generation));
+                        pipeline -> {
+                            new InboundRequest(++lastExchange, this).install(pipeline, generation);
+                            mismatch.watch(pipeline);
+                        });
         Channel bound = PeerSockets.bind(bootstrap, address);
         listener = bound;
         var _ =
@@ -109,15 +112,18 @@ final class LegacyListener implements InboundRequest.Owner {
 
     @Override
     public void received(InboundRequest request, byte[] packet) {
-        LegacyEvent event;
         try {
-            event = gate.judge(request.exchange(), packet, request.source());
+            gate.judge(
+                    request.exchange(),
+                    packet,
+                    request.source(),
+                    event -> {
+                        if (!core.test(event)) {
+                            request.close("this node cannot keep up with its events");
+                        }
+                    });
         } catch (ProtocolException violation) {
             request.close("protocol violation: " + violation.getMessage());
-            return;
-        }
-        if (!core.test(event)) {
-            request.close("this node cannot keep up with its events");
         }
     }
 

@@ -19,6 +19,7 @@ import org.pgwatchdog.core.legacy.LegacyEffect;
 import org.pgwatchdog.core.legacy.LegacyEvent;
 import org.pgwatchdog.core.legacy.message.LegacyMessage;
 import org.pgwatchdog.core.legacy.message.MemberIdentity;
+import org.pgwatchdog.daemon.peer.ProtocolMismatch;
 import org.pgwatchdog.daemon.peer.SafeExecutor;
 import org.pgwatchdog.wire.legacy.LegacyPacketCodec;
 import org.slf4j.Logger;
@@ -76,7 +77,11 @@ public final class LegacyPeers implements AutoCloseable, OutboundExchange.Owner 
                 new LegacyListener(
                         loop,
                         codec.generation(),
-                        new LegacyGate(codec, terms.signed(), times),
+                        new LegacyGate(
+                                codec,
+                                terms.signed(),
+                                times,
+                                new SignedTimeSearch(codec, guarded::run, System::nanoTime)),
                         core,
                         terms.recoveryTimeout().plus(ANSWER_SLACK));
     }
@@ -85,8 +90,9 @@ public final class LegacyPeers implements AutoCloseable, OutboundExchange.Owner 
     ///
     /// @return the bound address, with the actual port if port 0 was requested
     /// @throws IOException naming the address that cannot be bound
-    public InetSocketAddress listen(InetSocketAddress address) throws IOException {
-        return listener.bind(address);
+    public InetSocketAddress listen(InetSocketAddress address, ProtocolMismatch mismatch)
+            throws IOException {
+        return listener.bind(address, mismatch);
     }
 
     /// Sends a request to a peer, after the earlier ones to the same peer. The result is an `Answered` or `AskFailed`

@@ -17,12 +17,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.bridge.conf.WatchdogSettings.Protocol;
 import org.pgwatchdog.core.legacy.LegacyEffect;
 import org.pgwatchdog.core.legacy.LegacyEvent;
 import org.pgwatchdog.core.legacy.LegacyEvent.Failure;
 import org.pgwatchdog.core.legacy.message.LegacyMessage;
 import org.pgwatchdog.core.legacy.message.MemberIdentity;
 import org.pgwatchdog.core.legacy.message.PacketKind;
+import org.pgwatchdog.daemon.peer.ProtocolMismatch;
 import org.pgwatchdog.session.testing.FreePorts;
 import org.pgwatchdog.wire.auth.AuthMethod;
 import org.pgwatchdog.wire.auth.PeerAuthentication;
@@ -61,7 +63,11 @@ class LegacyPeersTest {
                         events::add,
                         keyless::add,
                         faults::add);
-        bound = peers.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        bound =
+                peers.listen(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        new ProtocolMismatch(
+                                Protocol.V3, PeerAuthentication.DISABLED, (_, _, _) -> {}));
     }
 
     @AfterEach

@@ -72,10 +72,9 @@ final class Responder {
                         NoticeCode.MALFORMED_MESSAGE,
                         "race " + sender,
                         sender
-                                + " sends a hash that belongs to another of its requests,"
-                                + " which the built-in watchdog does when it contacts"
-                                + " several nodes at once; hashes with an earlier timestamp"
-                                + " are accepted");
+                                + " has mixed up the hashes of its requests, as the built-in"
+                                + " watchdog does when it contacts several nodes at once;"
+                                + " this node accepts them, but other built-in watchdogs do not");
     }
 
     /// Handles a request whose hash is wrong, missing, or was seen before.

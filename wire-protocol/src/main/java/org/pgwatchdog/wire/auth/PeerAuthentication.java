@@ -69,6 +69,17 @@ public final class PeerAuthentication {
                 || now.accepted().matches(text, digest);
     }
 
+    /// The digests of `text` with each key that [#matches] accepts; empty without a key.
+    public List<String> acceptedDigests(String text) {
+        Keys now = keys;
+        if (now.own().key.isEmpty()) {
+            return List.of();
+        }
+        return now.accepted().key.isEmpty()
+                ? List.of(now.own().digest(text))
+                : List.of(now.own().digest(text), now.accepted().digest(text));
+    }
+
     /// Derives a secret of 32 bytes from each key, the own key first. It is an HMAC-SHA256, whatever the method is.
     ///
     /// @param purpose must differ from every text whose [#digest] is sent over the network

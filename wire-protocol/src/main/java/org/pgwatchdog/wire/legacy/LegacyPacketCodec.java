@@ -27,6 +27,12 @@ public final class LegacyPacketCodec {
     /// A hash that is valid with no key, because it is not hexadecimal.
     private static final String KEY_CHECK_HASH = "pgwatchdog-key-check";
 
+    private static final long MICROS = 1_000_000;
+
+    /// The number of correct digits that prove the key. A mixture of two HMAC-SHA-256 hashes has at least that many of one of
+    /// them, and a guess has them with a probability below 10^-20. An MD5 hash has no more digits, so it must match completely.
+    private static final int PROVING_DIGITS = 32;
+
     private final LegacyGeneration generation;
     private final PeerAuthentication authentication;
 
@@ -119,28 +125,45 @@ public final class LegacyPacketCodec {
         if (authentication.matches(request.signedText(), request.hash())) {
             return LegacySignature.GENUINE;
         }
-        return isOfAnEarlierMoment(request) ? LegacySignature.RACED : LegacySignature.WRONG;
+        return findSigned(request, ProtocolLimits.LEGACY_HASH_RACE_MICROS)
+                        .filter(signed -> signed.hash().equals(request.hash()))
+                        .isPresent()
+                ? LegacySignature.RACED
+                : LegacySignature.WRONG;
     }
 
-    /// Whether the hash belongs to the same packet number, but to a send time shortly before the one in the packet.
-    private boolean isOfAnEarlierMoment(LegacyPacket request) {
-        long seconds = request.sent().seconds();
-        long micros = request.sent().micros();
-        for (int back = 0; back < ProtocolLimits.LEGACY_HASH_RACE_MICROS; back++) {
-            micros--;
-            if (micros < 0) {
-                seconds--;
-                micros = 999_999;
-            }
-            if (seconds < 0) {
-                return false;
-            }
-            String text = LegacyPacket.signedText(request.number(), new WallTime(seconds, micros));
-            if (authentication.matches(text, request.hash())) {
-                return true;
+    /// Finds the request that the sender has signed, if its threads have mixed up the copies of a request (protocol v3, 7.6).
+    /// The hash then belongs to an earlier send time, or it consists of the digits of two hashes. Computes one hash for each
+    /// microsecond that it goes back, and for each key.
+    ///
+    /// @param micros how far to go back from the send time in the packet
+    /// @return the request with the send time that was signed and the complete hash of that time; this is
+    ///     what [LegacyReplayGuard] must be given
+    public Optional<LegacyPacket> findSigned(LegacyPacket request, int micros) {
+        long sent = request.sent().seconds() * MICROS + request.sent().micros();
+        for (long time = sent; time >= Math.max(0, sent - micros); time--) {
+            WallTime signed = new WallTime(time / MICROS, time % MICROS);
+            String text = LegacyPacket.signedText(request.number(), signed);
+            for (String digest : authentication.acceptedDigests(text)) {
+                if (isMadeOf(request.hash(), digest)) {
+                    return Optional.of(
+                            new LegacyPacket(request.number(), request.message(), signed, digest));
+                }
             }
         }
-        return false;
+        return Optional.empty();
+    }
+
+    /// Whether `hash` has [#PROVING_DIGITS] digits of `digest` in their places. The time taken does not depend on the digits.
+    private static boolean isMadeOf(String hash, String digest) {
+        if (hash.length() != digest.length()) {
+            return false;
+        }
+        int equal = 0;
+        for (int index = 0; index < digest.length(); index++) {
+            equal += ((hash.charAt(index) ^ digest.charAt(index)) - 1) >>> 31;
+        }
+        return equal >= PROVING_DIGITS;
     }
 
     /// The hash of a packet. One without a NUL becomes a text that never matches: native nodes compare up to the NUL.

@@ -199,6 +199,47 @@ class LegacyPacketCodecTest {
     }
 
     @Test
+    void longerSearchFindsTheTimeThatWasSigned() {
+        LegacyPacketCodec codec = codec("k", AuthMethod.HMAC_SHA256);
+        WallTime signed = new WallTime(7, 990_000);
+        LegacyPacket raced = delayed(codec, signed, new WallTime(8, 10_000));
+
+        assertThat(codec.findSigned(raced, 20_000)).contains(delayed(codec, signed, signed));
+        assertThat(codec.findSigned(raced, 19_999)).isEmpty();
+        assertThat(codec("other", AuthMethod.HMAC_SHA256).findSigned(raced, 20_000)).isEmpty();
+    }
+
+    @Test
+    void mixtureOfTwoHashesProvesTheKeyWhereverTheyMeet() {
+        LegacyPacketCodec codec = codec("k", AuthMethod.HMAC_SHA256);
+        LegacyPacket first = delayed(codec, new WallTime(8, 5), new WallTime(8, 5));
+        LegacyPacket second = delayed(codec, new WallTime(8, 9), new WallTime(8, 9));
+        for (int cut = 0; cut <= 64; cut++) {
+            String mixed = first.hash().substring(0, cut) + second.hash().substring(cut);
+
+            assertThat(codec.findSigned(withHash(second, mixed), 4).orElseThrow())
+                    .isIn(first, second);
+        }
+    }
+
+    @Test
+    void lessThanHalfOfAHashProvesNothing() {
+        for (AuthMethod method : AuthMethod.values()) {
+            LegacyPacketCodec codec = codec("k", method);
+            LegacyPacket genuine = delayed(codec, SENT, SENT);
+            String hash = genuine.hash();
+
+            String forged = hash.substring(0, 31) + "?".repeat(hash.length() - 31);
+
+            assertThat(codec.findSigned(withHash(genuine, forged), 128)).isEmpty();
+        }
+    }
+
+    private static LegacyPacket withHash(LegacyPacket packet, String hash) {
+        return new LegacyPacket(packet.number(), packet.message(), packet.sent(), hash);
+    }
+
+    @Test
     void packetsNeverPrintTheirHash() {
         LegacyPacket packet = codec("k", AuthMethod.MD5).decode(request(PacketKind.ADD_REQ));
         assertThat(packet.hash()).hasSize(32);

@@ -10,9 +10,11 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.core.legacy.message.LegacyMessage;
 import org.pgwatchdog.core.legacy.message.PacketKind;
 import org.pgwatchdog.wire.ProtocolException;
+import org.pgwatchdog.wire.Vectors;
 import org.pgwatchdog.wire.auth.AuthMethod;
 import org.pgwatchdog.wire.legacy.LegacyVectors.Sample;
 import org.pgwatchdog.wire.legacy.LegacyVectors.Source;
@@ -83,6 +85,24 @@ class LegacyVectorsTest {
             assertThat(codec(generation, "", method).check(packet))
                     .isEqualTo(LegacySignature.GENUINE);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"earlier-time", "two-hashes"})
+    void mixedUpHashFromABusyHostProvesTheKey(String name) {
+        Vectors.Vector vector = Vectors.find("pgpool-3.4.26", "raced.txt", name);
+        LegacyPacketCodec codec = codec(LegacyGeneration.G2, "a key, #1", AuthMethod.HMAC_SHA256);
+        LegacyPacket packet = codec.decode(vector.bytes());
+
+        LegacyPacket signed = codec.findSigned(packet, 10_000).orElseThrow();
+
+        assertThat(signed).isNotEqualTo(packet);
+        assertThat(packet.sent().micros() - signed.sent().micros())
+                .isEqualTo(Long.parseLong(vector.expect()));
+        assertThat(
+                        codec(LegacyGeneration.G2, "wrong-key", AuthMethod.HMAC_SHA256)
+                                .findSigned(packet, 10_000))
+                .isEmpty();
     }
 
     @Test
