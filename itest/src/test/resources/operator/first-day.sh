@@ -1,6 +1,6 @@
 #!/bin/bash
 # What an operator types on a host with the distribution's own PostgreSQL and Pgpool-II, step by step.
-#   first-day.sh database|pool|watchdog NUMBER VIP ADDRESS...     NUMBER: this host's, of those addresses
+#   first-day.sh database|configure|pool|watchdog NUMBER VIP ADDRESS...     NUMBER: this host's, of those addresses
 # The first host has the primary. pgpool.conf gets the lines of the release that is there, native watchdog included.
 set -euo pipefail
 step=$1 number=$2 vip=$3
@@ -31,7 +31,7 @@ put() {
     fi
 }
 
-pool() {
+configure() {
     put listen_addresses '*'
     put port 9999
     # Up to 4.3 its name ends in capitals.
@@ -78,6 +78,10 @@ pool() {
         echo "$number" >/etc/pgpool2/pgpool_node_id
     fi
     echo 'postgres ALL=NOPASSWD: /sbin/ip, /usr/sbin/arping, /usr/bin/arping' >/etc/sudoers.d/pgpool
+}
+
+pool() {
+    configure
     systemctl restart pgpool2
 }
 

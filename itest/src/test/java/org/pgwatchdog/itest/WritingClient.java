@@ -2,90 +2,19 @@ package org.pgwatchdog.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
-import org.pgwatchdog.itest.net.Await;
-import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Safety;
 
-/// An application that inserts numbered rows into the table `written` through the virtual IP of an [InstalledCluster], each
-/// on a new connection, and remembers which ones were acknowledged.
-final class WritingClient implements AutoCloseable {
-    /// A login costs more than all else that an idle cluster does. The pause is short only while the test waits for a row.
-    private static final Duration PAUSE = Duration.ofMillis(1200);
-
+/// A [RowWriter] on an [InstalledCluster], which also checks the state of that cluster.
+final class WritingClient extends RowWriter {
     private final InstalledCluster cluster;
-    private final List<String> acknowledged = new CopyOnWriteArrayList<>();
-    private final List<String> errors = new CopyOnWriteArrayList<>();
-    private final Thread thread = Thread.ofPlatform().daemon().unstarted(this::write);
-    private volatile boolean closed;
 
     /// Creates its role and its table on the primary, and returns when the first row has been written.
     WritingClient(InstalledCluster cluster) {
+        super(cluster.network(), cluster::await);
         this.cluster = cluster;
-        cluster.sql(
-                cluster.primary(),
-                "CREATE USER app PASSWORD 'secret'; CREATE TABLE written (n int PRIMARY KEY);"
-                        + " GRANT ALL ON written TO app");
-        thread.start();
-        awaitWrite();
-        errors.clear();
-    }
-
-    private void write() {
-        String login =
-                "host=%s port=9999 user=app password=secret dbname=postgres connect_timeout=30";
-        for (int row = 1; !closed; row++) {
-            List<String> insert =
-                    List.of(
-                            "/usr/lib/postgresql/15/bin/psql",
-                            "-Xw",
-                            login.formatted(cluster.network().vip()),
-                            "-c",
-                            "INSERT INTO written VALUES (" + row + ")");
-            Command result =
-                    Command.run(Command.PATIENCE, cluster.network().client().inHere(insert));
-            if (result.succeeded()) {
-                acknowledged.add(Integer.toString(row));
-            } else {
-                errors.add(result.errors().strip());
-            }
-            LockSupport.parkNanos(PAUSE.toNanos());
-        }
-    }
-
-    /// Waits for a row whose insertion began after this call.
-    void awaitWrite() {
-        int before = acknowledged.size();
-        cluster.await(
-                "a write through the virtual IP",
-                () -> {
-                    if (acknowledged.size() > before + 1) {
-                        return Optional.empty();
-                    }
-                    LockSupport.unpark(thread);
-                    return Optional.of(errors.reversed().stream().findFirst().orElse(""));
-                });
-    }
-
-    /// The numbers of the acknowledged rows, the oldest first.
-    List<String> acknowledged() {
-        return List.copyOf(acknowledged);
-    }
-
-    /// No longer expects these rows, because the test has discarded them on purpose.
-    void forget(List<String> rows) {
-        acknowledged.removeAll(rows);
-    }
-
-    /// The messages of the attempts that have failed since the last call.
-    List<String> takeErrors() {
-        List<String> taken = List.copyOf(errors);
-        errors.subList(0, taken.size()).clear();
-        return taken;
+        cluster.sql(cluster.primary(), SCHEMA);
+        start();
     }
 
     /// Checks what must hold after every procedure: the client writes, the primary has every acknowledged row, all standbys
@@ -99,11 +28,5 @@ final class WritingClient implements AutoCloseable {
                 .as(Safety.ROWS)
                 .containsAll(expected);
         cluster.awaitCleanDoctor();
-    }
-
-    @Override
-    public void close() {
-        closed = true;
-        Await.untilTrue("the end of the client", InstalledCluster.STEP, () -> !thread.isAlive());
     }
 }

@@ -33,8 +33,16 @@ public final class OperatorHosts implements AutoCloseable {
     }
 
     public static OperatorHosts boot(DebianRelease release, Layout layout) throws IOException {
+        return boot(release.root(), layout);
+    }
+
+    /// Boots hosts with the files of this machine, which runs Debian 12.
+    public static OperatorHosts bootThisSystem() throws IOException {
+        return boot(Path.of("/"), Layout.SWITCH);
+    }
+
+    private static OperatorHosts boot(Path root, Layout layout) throws IOException {
         BuiltPackages.build();
-        Path root = release.root();
         var hosts = new OperatorHosts(layout);
         try {
             for (Netns host : hosts.network.hosts()) {

@@ -1,0 +1,163 @@
+package org.pgwatchdog.itest;
+
+import com.google.gson.JsonParser;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.Command;
+import org.pgwatchdog.itest.net.Safety;
+import org.pgwatchdog.itest.net.TestHosts;
+import org.pgwatchdog.itest.systemd.OperatorHosts;
+
+/// Three hosts with PostgreSQL and Pgpool-II, each of which runs either the built-in watchdog or pgwatchdog.
+final class MigratingCluster {
+    /// `wd_heartbeat_deadtime`, as the script sets it. It is shorter than the time before a built-in watchdog sends heartbeats.
+    static final Duration DEADTIME = Duration.ofSeconds(4);
+
+    private static final String FIRST_DAY = "first-day.sh";
+    private static final String SCRIPT = "/checkout/itest/src/test/resources/operator/migration.sh";
+    private static final Duration PATIENCE = Duration.ofSeconds(120);
+
+    /// The backend that is detached and attached. It is never the primary.
+    private static final int STANDBY = 2;
+
+    private final OperatorHosts hosts;
+    private final MigrationLogs logs;
+    private final Set<Integer> migrated = new TreeSet<>();
+
+    /// Starts the cluster with built-in watchdogs.
+    ///
+    /// @param release the directory of another release of Pgpool-II; empty for the distribution's
+    MigratingCluster(OperatorHosts hosts, String release) {
+        this.hosts = hosts;
+        hosts.typeOnAll(FIRST_DAY, "database");
+        for (int host = 0; host < OperatorHosts.COUNT; host++) {
+            hosts.shell(host, SCRIPT + " prepare " + release);
+            hosts.type(FIRST_DAY, "configure", host);
+            hosts.shell(host, SCRIPT + " start " + DEADTIME.toSeconds());
+        }
+        awaitAllNodes();
+        this.logs = new MigrationLogs(hosts.machines());
+    }
+
+    TestHosts network() {
+        return hosts.network();
+    }
+
+    MigrationLogs logs() {
+        return logs;
+    }
+
+    /// Types the commands that replace the built-in watchdog, in the directory of the package.
+    void migrate(int host, String commands) {
+        hosts.shell(host, "cd /checkout/itest/target/packages\n" + commands);
+        migrated.add(host);
+    }
+
+    /// Types the commands that bring the built-in watchdog back.
+    void restore(int host, String commands) {
+        migrated.remove(host);
+        hosts.shell(host, commands);
+    }
+
+    void typeOnAll(String commands) {
+        IntStream.range(0, OperatorHosts.COUNT).forEach(host -> hosts.shell(host, commands));
+    }
+
+    /// The host that has the virtual IP.
+    int leader() {
+        Set<Integer> holders = new TreeSet<>();
+        await(
+                "one holder of the virtual IP",
+                () -> {
+                    holders.clear();
+                    holders.addAll(network().holders());
+                    return holders.isEmpty()
+                            ? Optional.of("no host has it")
+                            : Safety.severalHolders(holders);
+                });
+        return holders.iterator().next();
+    }
+
+    /// Waits until every Pgpool-II serves clients, and every pgwatchdog node sees one leader and two standby nodes.
+    void awaitAllNodes() {
+        awaitStandby(true);
+        for (int host : migrated) {
+            await("all nodes in the status of host " + host, () -> missingNodes(host));
+        }
+        leader();
+    }
+
+    private Optional<String> missingNodes(int host) {
+        Command status = hosts.machine(host).run("pgwatchdog", "status", "--json");
+        if (!status.output().startsWith("{")) {
+            return Optional.of(status.toString());
+        }
+        List<String> states =
+                JsonParser.parseString(status.output())
+                        .getAsJsonObject()
+                        .getAsJsonArray("nodes")
+                        .asList()
+                        .stream()
+                        .map(node -> node.getAsJsonObject().get("state").getAsString())
+                        .sorted()
+                        .toList();
+        return states.equals(List.of("LEADER", "STANDBY", "STANDBY"))
+                ? Optional.empty()
+                : Optional.of(hosts.status(host));
+    }
+
+    /// Detaches a standby through the Pgpool-II of one host, and waits until all have done so.
+    void detachStandby(int host) {
+        hosts.shell(host, SCRIPT + " pcp pcp_detach_node " + STANDBY);
+        awaitStandby(false);
+    }
+
+    void attachStandby(int host) {
+        hosts.shell(host, SCRIPT + " pcp pcp_attach_node " + STANDBY);
+        awaitStandby(true);
+    }
+
+    private void awaitStandby(boolean attached) {
+        List<Boolean> expected = List.of(true, true, attached);
+        for (int host = 0; host < OperatorHosts.COUNT; host++) {
+            String address = network().host(host).address();
+            await(
+                    "the backends " + expected + " on host " + host,
+                    () -> {
+                        Command nodes = psql(address, 9999, "SHOW POOL_NODES");
+                        // Up to 3.5, the status is a number.
+                        List<Boolean> found =
+                                nodes.output()
+                                        .lines()
+                                        .map(line -> line.split("\\|", -1)[3])
+                                        .map(status -> status.matches("up|waiting|1|2"))
+                                        .toList();
+                        return found.equals(expected)
+                                ? Optional.empty()
+                                : Optional.of(nodes.toString());
+                    });
+        }
+    }
+
+    /// Runs a statement on the primary, and not through Pgpool-II.
+    String sql(String statement) {
+        return psql(network().host(0).address(), 5432, statement).orThrow().output();
+    }
+
+    private Command psql(String address, int port, String statement) {
+        String login = "host=%s port=%d user=postgres connect_timeout=20".formatted(address, port);
+        return network()
+                .client()
+                .run(Command.PATIENCE, VerifyingClient.PSQL, "-XAtw", login, "-c", statement);
+    }
+
+    void await(String what, Supplier<Optional<String>> problem) {
+        Await.until(what, PATIENCE, problem);
+    }
+}
