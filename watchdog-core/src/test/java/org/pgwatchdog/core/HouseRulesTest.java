@@ -78,7 +78,8 @@ final class HouseRulesTest {
             boolean opens =
                     line.endsWith("{")
                             && METHOD.matcher(line).matches()
-                            && !TYPE.matcher(line).matches();
+                            && !TYPE.matcher(line).matches()
+                            && !endsRecordHeader(lines, start);
             if (!opens || line.contains(" -> ") || line.contains("new ")) {
                 continue;
             }
@@ -88,6 +89,15 @@ final class HouseRulesTest {
             }
         }
         return found;
+    }
+
+    /// Whether this is the last line of the components of a top-level record.
+    private static boolean endsRecordHeader(List<String> lines, int index) {
+        int first = index;
+        while (first > 0 && lines.get(first).startsWith(" ".repeat(8))) {
+            first--;
+        }
+        return first < index && lines.get(first).matches("(public )?record \\w+\\(");
     }
 
     private static int bodyLength(List<String> lines, int start) {
