@@ -148,7 +148,9 @@ class AwsGuideIT {
         String metadata = "aws_endpoint_url_imds = 'http://" + TestHosts.SERVICES + "'\n";
         for (int host : ALL) {
             String others =
-                    hosts.shell(host, "systemctl stop pgwatchdog; grep -v ^vip_ /root/after-setup");
+                    hosts.shell(
+                            host,
+                            "systemctl disable --now -q pgwatchdog; grep -v ^vip_ /root/after-setup");
             hosts.machine(host)
                     .write(
                             "/root/new",

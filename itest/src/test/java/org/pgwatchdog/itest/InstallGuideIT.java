@@ -212,7 +212,9 @@ class InstallGuideIT {
         int leader = hosts.network().holders().iterator().next();
         if (leader != host) {
             String where = leader == CONTAINER ? "podman exec pgwatchdog " : "";
-            type(leader, where + "pgwatchdog switchover --to " + host);
+            String command =
+                    "%1$spgwatchdog switchover --to %2$d || { %1$spgwatchdog explain last --json; false; }";
+            type(leader, command.formatted(where, host));
         }
         Await.untilTrue(
                 "the virtual IP on host " + host,
