@@ -38,6 +38,7 @@ import org.pgwatchdog.daemon.explain.ExplanationCache;
 import org.pgwatchdog.daemon.failover.FencedDatabases;
 import org.pgwatchdog.daemon.failover.ManagedReplication;
 import org.pgwatchdog.daemon.failover.OrderJson;
+import org.pgwatchdog.daemon.http.DatabaseCheckPort;
 import org.pgwatchdog.daemon.http.HttpEndpoint;
 import org.pgwatchdog.daemon.http.LeaderPort;
 import org.pgwatchdog.daemon.key.KeyChange;
@@ -218,6 +219,7 @@ public final class Daemon {
                 new HttpEndpoint(loops.operators(), pages.byPath(), pages.feeds()),
                 settings.control().httpListen(),
                 settings.control().leaderListen().map(at -> leaderPort(at, lease)),
+                settings.databaseCheckListen().flatMap(this::databaseChecks),
                 notices);
     }
 
@@ -285,6 +287,16 @@ public final class Daemon {
                 loops.operators(),
                 new InetSocketAddress(at.host(), at.port()),
                 () -> lease.get().isPresent() && escalation.isServing());
+    }
+
+    private Optional<NodeListeners.Checks> databaseChecks(Endpoint at) {
+        return bridge.replication()
+                .map(managed ->
+                        new DatabaseCheckPort(
+                                loops.operators(),
+                                () -> managed.localRole(databases::isPermittedPrimary),
+                                managed::lagOf))
+                .map(port -> NodeListeners.Checks.of(port, at, notices));
     }
 
     /// With `manage_replication`, only pgwatchdog promotes a server.

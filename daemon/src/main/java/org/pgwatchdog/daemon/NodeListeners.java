@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.pgwatchdog.bridge.conf.Endpoint;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.control.ControlServer;
+import org.pgwatchdog.daemon.http.DatabaseCheckPort;
 import org.pgwatchdog.daemon.http.HttpEndpoint;
 import org.pgwatchdog.daemon.http.LeaderPort;
 import org.pgwatchdog.daemon.status.NoticeLog;
@@ -16,14 +17,32 @@ import org.pgwatchdog.daemon.status.NoticeLog;
 /// All ports and sockets that a node listens on: for peers and local clients, then for operators and HTTP.
 ///
 /// @param page the port of `http`, if configured
-/// @param leader the port for load balancers, if configured
+/// @param leader the port for load balancers in front of Pgpool-II, if configured
+/// @param checks the same for load balancers in front of PostgreSQL
 record NodeListeners(
         ProtocolStack peers,
         ControlServer control,
         HttpEndpoint http,
         Optional<RetryingListener> page,
-        Optional<LeaderPort> leader)
+        Optional<LeaderPort> leader,
+        Optional<Checks> checks)
         implements AutoCloseable {
+    /// The port of `database_check_listen`, and the listener that opens it.
+    record Checks(DatabaseCheckPort port, RetryingListener listener) {
+        static Checks of(DatabaseCheckPort port, Endpoint at, NoticeLog notices) {
+            return new Checks(
+                    port,
+                    new RetryingListener(
+                            "the health checks of PostgreSQL",
+                            () -> port.start(new InetSocketAddress(at.host(), at.port())),
+                            notices));
+        }
+
+        void close() {
+            listener.close();
+            port.close();
+        }
+    }
 
     /// @param httpListen where the page is, if anywhere
     static NodeListeners of(
@@ -32,6 +51,7 @@ record NodeListeners(
             HttpEndpoint http,
             Optional<Endpoint> httpListen,
             Optional<LeaderPort> leader,
+            Optional<Checks> checks,
             NoticeLog notices) {
         return new NodeListeners(
                 peers,
@@ -42,7 +62,8 @@ record NodeListeners(
                                 "its status page and metrics",
                                 () -> http.start(new InetSocketAddress(at.host(), at.port())),
                                 notices)),
-                leader);
+                leader,
+                checks);
     }
 
     /// Opens all of them. Only those without which the node cannot work must be free.
@@ -58,6 +79,7 @@ record NodeListeners(
         control.start();
         page.ifPresent(RetryingListener::open);
         leader.ifPresent(LeaderPort::start);
+        checks.map(Checks::listener).ifPresent(RetryingListener::open);
     }
 
     /// @param socket that for local clients; its directory mostly belongs to pgpool's user
@@ -77,6 +99,7 @@ record NodeListeners(
         page.ifPresent(RetryingListener::close);
         http.close();
         leader.ifPresent(LeaderPort::close);
+        checks.ifPresent(Checks::close);
     }
 
     /// The address that peers connect to.

@@ -438,8 +438,17 @@ public final class Replication implements AutoCloseable {
 
     /// A recent report of each database, for a status. Waits half a second at most.
     public List<Report> reports() {
+        return reportsOf(plan.backends());
+    }
+
+    /// The same for one database, which does not wait for the others.
+    public Report report(int backend) {
+        return reportsOf(List.of(backend)).getFirst();
+    }
+
+    private List<Report> reportsOf(Collection<Integer> backends) {
         CompletableFuture<?>[] asked =
-                plan.backends().stream()
+                backends.stream()
                         .filter(id -> databases.recent(id, STATUS).isEmpty())
                         .map(this::lookOnce)
                         .toArray(CompletableFuture<?>[]::new);
@@ -448,7 +457,7 @@ public final class Replication implements AutoCloseable {
                         .completeOnTimeout(null, STATUS.toMillis(), TimeUnit.MILLISECONDS)
                         .exceptionally(_ -> null)
                         .join();
-        return plan.backends().stream()
+        return backends.stream()
                 .map(id -> databases.recent(id, STALE).orElseGet(() -> Report.unknown(id)))
                 .toList();
     }

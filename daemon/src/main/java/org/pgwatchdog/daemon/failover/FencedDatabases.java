@@ -498,6 +498,14 @@ public final class FencedDatabases
         return fence != null && !primaries.isEmpty() && !mayAllWrite();
     }
 
+    /// Whether this server runs as a primary and has the permit to accept writes; empty if it is not fenced at the moment.
+    public synchronized Optional<Boolean> isPermittedPrimary(int backend) {
+        return fence == null
+                ? Optional.empty()
+                : Optional.of(
+                        primaries.contains(backend) && !ending.contains(backend) && mayAllWrite());
+    }
+
     private boolean mayAllWrite() {
         return (until.isNever() || clock.get().isBefore(until)) && allowed.containsAll(primaries);
     }

@@ -5,8 +5,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.access.ClientHold;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
@@ -38,6 +40,7 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
     private final NodeCluster cluster;
     private final Replication replication;
     private final RolePassword password;
+    private final Set<Integer> local;
 
     /// What it needs of its node.
     ///
@@ -62,6 +65,7 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
         this.replication =
                 new Replication(plan, ReplicationWiring.limitsOf(settings), servers, cluster);
         this.password = new RolePassword(settings, plan, servers, cluster);
+        this.local = Set.copyOf(servers.keySet());
     }
 
     /// This node's part in changing the password of `replication_user`.
@@ -207,6 +211,35 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
                 advice.vacancy(replication::vacancy),
                 Optional.of(advice.adapt(replication.forecast(reports))),
                 cluster.localRecord().record().detached());
+    }
+
+    /// The role of this host's server; empty unless there is exactly one. Blocks for half a second at most.
+    ///
+    /// @param permitted see [FencedDatabases#isPermittedPrimary]
+    public Optional<ServerRole> localRole(IntFunction<Optional<Boolean>> permitted) {
+        if (local.size() != 1) {
+            return Optional.empty();
+        }
+        int backend = local.iterator().next();
+        // The permit is read last, because it may expire while the server is asked.
+        return Optional.of(
+                new ServerRole(
+                        replication.report(backend),
+                        cluster.view(),
+                        cluster.localRecord().record(),
+                        permitted.apply(backend),
+                        cluster.isInMaintenance()));
+    }
+
+    /// How many bytes of the primary's WAL a standby has not replayed; empty if that is unknown. Blocks for half a second at most.
+    public OptionalLong lagOf(Report standby) {
+        int known = cluster.view().primary();
+        int primary = known >= 0 ? known : cluster.localRecord().record().primary();
+        return primary < 0
+                ? OptionalLong.empty()
+                : new ReplicationStatus(
+                                List.of(standby, replication.report(primary)), Optional.empty())
+                        .lagBytes(standby.backend());
     }
 
     @Override

@@ -211,7 +211,7 @@ public final class HttpEndpoint implements AutoCloseable {
                         head);
             } else {
                 String accept = String.join(",", request.headers().getAll(HttpHeaderNames.ACCEPT));
-                serve(context, pathOf(request.uri()), accept, head);
+                serve(context, request.uri(), accept, head);
             }
         }
 
@@ -229,7 +229,8 @@ public final class HttpEndpoint implements AutoCloseable {
         }
 
         private void serve(
-                ChannelHandlerContext context, String path, String accept, boolean head) {
+                ChannelHandlerContext context, String target, String accept, boolean head) {
+            String path = pathOf(target);
             OpenPages feed = feeds.get(path);
             if (feed != null) {
                 open(context, feed, head);
@@ -240,7 +241,7 @@ public final class HttpEndpoint implements AutoCloseable {
                 respond(context, HttpAnswer.text(404, "not found: " + path), head);
                 return;
             }
-            page.answer(accept)
+            page.answer(target, accept)
                     .whenCompleteAsync(
                             (answer, failure) -> {
                                 if (failure == null) {

@@ -168,6 +168,7 @@ record BridgeSection(ConfigValues configValues) {
         FailoverLimitSettings.judge(configValues);
         FailoverPriorities.judge(configValues);
         SynchronousSetting.judge(configValues);
+        DatabaseCheckSetting.judge(configValues);
         PeerTlsMode.judge(configValues);
         if (bridge.mode() == Mode.OFF) {
             return;

@@ -16,6 +16,7 @@ final class OwnParameters {
             Stream.of(
                             ClusterSection.OWN,
                             LocalSection.OWN,
+                            DatabaseCheckSetting.OWN,
                             PeerTlsMode.OWN,
                             VipSection.OWN,
                             AwsSection.OWN,

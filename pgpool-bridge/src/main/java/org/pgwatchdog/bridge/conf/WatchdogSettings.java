@@ -81,6 +81,11 @@ public record WatchdogSettings(
         return values().whole(SynchronousSetting.COUNT);
     }
 
+    /// `database_check_listen`; empty if it is not set, or `manage_replication` is off.
+    public Optional<Endpoint> databaseCheckListen() {
+        return DatabaseCheckSetting.of(values());
+    }
+
     /// Which peers may connect without TLS.
     public PeerTlsMode peerTls() {
         return PeerTlsMode.of(values());

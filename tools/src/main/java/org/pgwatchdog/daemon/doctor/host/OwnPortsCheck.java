@@ -67,6 +67,8 @@ record OwnPortsCheck(WatchdogSettings settings, WrittenNames names, DaemonView d
         settings.control()
                 .leaderListen()
                 .ifPresent(at -> ports.add(listening("leader_listen", at)));
+        settings.databaseCheckListen()
+                .ifPresent(at -> ports.add(listening("database_check_listen", at)));
         settings.bridge()
                 .pcpListen()
                 .ifPresent(at -> ports.add(listening("bridge_pcp_listen", at)));
