@@ -244,6 +244,21 @@ final class JoiningANativeClusterTest {
         assertThat(sentTo(0, node.pass(Duration.ofMillis(200)))).startsWith("B");
     }
 
+    @Test
+    void aLeaderThatHadLostThisNodeBeforeItsRestartIsAskedAsSoon() {
+        SoloNode node = new SoloNode(Configs.of(1, 3, 1));
+        node.meet(Configs.nativeInfo(0, WatchdogState.LOADING));
+        node.hear(0, 8, new PeerMessage.ClusterService(ClusterServiceCode.NODE_APPEARING_LOST));
+
+        node.meet(Configs.nativeInfo(0, WatchdogState.LOADING));
+        node.hearInfo(9, Configs.nativeInfo(0, WatchdogState.LEADER));
+        node.pass(Duration.ofSeconds(2));
+        node.hear(0, node.idOf(0, PeerMessageType.JOIN_COORDINATOR), PeerMessageType.REJECT);
+
+        assertThat(node.state()).isEqualTo(WatchdogState.NETWORK_ISOLATION);
+        assertThat(sentTo(0, node.pass(Duration.ofMillis(1100)))).startsWith("B");
+    }
+
     private static WatchdogState stateOf(SoloNode node, int id) {
         return node.snapshot().node(id).orElseThrow().state();
     }
