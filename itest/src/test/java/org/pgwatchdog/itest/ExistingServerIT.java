@@ -89,7 +89,8 @@ class ExistingServerIT {
         String started = cluster.sql(0, STARTED);
         assertThat(cluster.type(0, PAGE, "preview the changes:"))
                 .contains(new ManualPage(PAGE).linesAfter("must be restarted, and why:"))
-                .contains("start pgwatchdog on the other hosts before");
+                .contains("start pgwatchdog on the other hosts before")
+                .contains("warning: the restrictions in pg_hba.conf do not apply");
         assertThat(cluster.type(0, PAGE, "Then make the changes on `pg1`:"))
                 .contains("restarting postgresql@15-main interrupts the clients")
                 .contains("pgwatchdog   # not yet: first start pgwatchdog on the other hosts");

@@ -246,6 +246,11 @@ final class PostgresChanges {
                 report.add(
                         "warning: start pgwatchdog on the other hosts before you start it here. Without a majority of"
                                 + " the nodes, pgwatchdog suspends the primary after one minute; see existing-server.md");
+                report.add(
+                        "warning: the restrictions in pg_hba.conf do not apply to clients of the virtual IP, because"
+                                + " PostgreSQL sees them as coming from the cluster's hosts. Put them into pool_hba.conf on"
+                                + " every host before you restart Pgpool-II, or every user with a password, including"
+                                + " superusers, can log in from any address; see existing-server.md");
             }
         }
         if (!request.editsPostgres()) {
