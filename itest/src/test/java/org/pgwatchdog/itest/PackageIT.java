@@ -37,6 +37,9 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Turn(minutes = 5)
 class PackageIT {
+    /// It reads the whole Java runtime, while the unit tests compete for the CPUs.
+    private static final Duration LINTIAN = Duration.ofMinutes(10);
+
     private static final Duration INSTALLATION = Duration.ofMinutes(3);
     private static final Duration START = Duration.ofSeconds(90);
     private static final String SERVICE = "pgwatchdog";
@@ -159,7 +162,7 @@ class PackageIT {
         }
         Command lintian =
                 Command.run(
-                        INSTALLATION,
+                        LINTIAN,
                         List.of(
                                 "lintian",
                                 "--fail-on=error",
