@@ -11,7 +11,7 @@ pgwatchdog() {
         code=0
         report=$(command pgwatchdog "$@" 2>&1) || code=$?
         case $report in
-            *'no result within'* | *'timed out after'* | *'does not answer in time'*) sleep 3 ;;
+            *'no result within'* | *'timed out after'* | *'does not answer in time'* | *'was not answered'*) sleep 3 ;;
             *) break ;;
         esac
     done
