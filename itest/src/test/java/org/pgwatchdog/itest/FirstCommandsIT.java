@@ -72,8 +72,8 @@ class FirstCommandsIT {
                 .allSatisfy(seconds -> assertThat(seconds).isBetween(0.001, OUTAGE_MAX_SECONDS));
         assertThat(shown)
                 .containsPattern(
-                        "\\+ *[0-9]+ ms  aws +node [12]: ReplaceRoute rtb-0+f 20\\.0\\.0\\.50/32"
-                                + " -> eni-0+[12]: ok\n");
+                        "\\+ *[0-9]+ ms  aws +node ([012]): ReplaceRoute rtb-0+f 20\\.0\\.0\\.50/32"
+                                + " -> eni-0+\\1: ok\n");
         assertThat(shown.indexOf(": ReplaceRoute rtb"))
                 .as("the client is served after the route has moved")
                 .isLessThan(
