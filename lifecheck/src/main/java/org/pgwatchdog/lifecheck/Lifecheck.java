@@ -191,17 +191,10 @@ public final class Lifecheck implements AutoCloseable {
         boolean _ = loop.offer(() -> watches.forEach(watch -> watch.add(node)));
     }
 
-    /// Discards the results for `peer`, because it has just come back. Until its first heartbeat or answer, it is judged as
-    /// one of the [UnheardPeers].
+    /// Discards the results for `peer`, because it was gone and has come back. Its return does not count as a packet for
+    /// [#heardOnLink]: a built-in watchdog of 3.4 answers nothing for several seconds after its request to join.
     public void forget(NodeId peer) {
-        MonotonicTime now = time.now();
-        boolean _ =
-                loop.offer(() -> {
-                    for (Watch watch : watches) {
-                        watch.forget(peer);
-                        watch.heardOnLink(peer, now);
-                    }
-                });
+        boolean _ = loop.offer(() -> watches.forEach(watch -> watch.forget(peer)));
     }
 
     /// Reports a packet on the authenticated watchdog connection of `peer`. It counts only if the peer's heartbeats
