@@ -464,7 +464,7 @@
             <configuration><skip>true</skip></configuration>
           </plugin>
           <plugin>
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version>
             <executions>
               <execution><id>default-resources</id><phase>none</phase></execution>
               <execution><id>default-testResources</id><phase>none</phase></execution>
