@@ -136,7 +136,9 @@ final class Demotion {
         if (server.isSuspended()) {
             return kill(server, primary, () -> replaced(data));
         }
-        List<String> lines = Timeouts.answer(overrides, DISK_MAX).orElse(StartOverrides.ISOLATION);
+        List<String> lines =
+                Timeouts.answer(overrides, DISK_MAX)
+                        .orElse(managed ? StandbyStart.UNCHECKED_FORMER_PRIMARY : List.of());
         inTime(() -> new StartOverrides(data).add(lines));
         if (data.runs()) {
             return new Outcome.RunsAsStandby();

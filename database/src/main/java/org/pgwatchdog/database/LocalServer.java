@@ -280,11 +280,11 @@ public final class LocalServer {
             data.markStandby();
         }
         new TimelineReservation(data).removeUnused();
-        if (overrides.isolates()) {
-            overrides.removeAllButIsolation();
-        } else {
-            overrides.removeAll();
-        }
+        // systemd or the fence may be starting the server too, with the same files.
+        overrides.removeAllBut(
+                overrides.isolates()
+                        ? StandbyStart.UNCHECKED_FORMER_PRIMARY
+                        : StandbyStart.NO_RECOVERY_TARGET);
         overrides.add(StandbyStart.overrides(data));
         overrides.add(more);
         Optional<String> failure = attemptStart();

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +33,18 @@ public final class StandbyStart {
                     "recovery_target_time", "",
                     "recovery_target_xid", "",
                     "recovery_target_timeline", "latest");
+
+    /// The lines for a server whose settings are unknown. Others get only the lines that they need, because PostgreSQL reports a
+    /// pending restart when such a line is removed again.
+    static final List<String> NO_RECOVERY_TARGET =
+            new TreeMap<>(RECOVERY_DEFAULTS)
+                    .entrySet().stream()
+                            .map(target -> StartOverrides.line(target.getKey(), target.getValue()))
+                            .toList();
+
+    /// The lines that are safe for a former primary, whatever its settings are.
+    static final List<String> UNCHECKED_FORMER_PRIMARY =
+            Stream.concat(StartOverrides.ISOLATION.stream(), NO_RECOVERY_TARGET.stream()).toList();
 
     private StandbyStart() {}
 
@@ -76,9 +89,10 @@ public final class StandbyStart {
                 }
             }
         } catch (IOException e) {
-            LOG.debug("cannot read the settings; the start will fail with the reason", e);
+            LOG.debug("cannot read the settings, so any recovery target is overridden", e);
+            lines.addAll(NO_RECOVERY_TARGET);
         }
-        return lines;
+        return lines.stream().distinct().toList();
     }
 
     /// The usual case, with two runs of `postgres` instead of six: it refuses a second recovery target beside the one given here.

@@ -59,7 +59,12 @@ record StartOverrides(DataDirectory data) {
 
     /// Removes the lines that matter only at the moment of the start. The others would be undone by a reload.
     void removeAllButIsolation() throws IOException {
-        remove(line -> !ISOLATION.contains(line));
+        removeAllBut(ISOLATION);
+    }
+
+    /// Removes all temporary lines except these.
+    void removeAllBut(List<String> kept) throws IOException {
+        remove(line -> !kept.contains(line));
     }
 
     /// Removes all temporary lines.

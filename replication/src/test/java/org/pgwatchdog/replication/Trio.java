@@ -365,13 +365,17 @@ final class Trio implements AutoCloseable {
         try {
             await().atMost(PATIENCE).pollInterval(Duration.ofMillis(200)).until(condition);
         } catch (ConditionTimeoutException e) {
+            List<Report> reports = leader().reports();
+            long primaries = reports.stream().filter(one -> one.is(Report.State.PRIMARY)).count();
             throw new AssertionError(
-                    "not seen: "
+                    (primaries > 1
+                                    ? "SAFETY: there are several primaries; not seen: "
+                                    : "not seen: ")
                             + what
                             + "\n"
                             + String.join("\n", events)
                             + "\n"
-                            + leader().reports()
+                            + reports
                             + logs(),
                     e);
         }
