@@ -66,6 +66,7 @@ final class BackendStatusSync {
     private MonotonicTime halfWrittenUntil = MonotonicTime.ZERO;
 
     private final InterlockedNatives interlocked;
+    private final CrossedReports crossing = new CrossedReports();
 
     /// The standbys that have told this new leader what they know. A standby that follows this leader listens to no
     /// other, so its answer is its latest knowledge of earlier ones.
@@ -122,6 +123,12 @@ final class BackendStatusSync {
     /// Handles the bridge's report about the backends.
     void reported(BackendStatuses statuses, List<Integer> quarantined) {
         cluster.quarantined(quarantined);
+        if (crossing.admits(statuses)) {
+            accept(statuses);
+        }
+    }
+
+    private void accept(BackendStatuses statuses) {
         boolean leads = cluster.leadsLocally();
         boolean news = !cluster.backends().equals(Optional.of(statuses));
         if (news && (leads || cluster.backends().isEmpty())) {
@@ -196,6 +203,7 @@ final class BackendStatusSync {
             watch();
             return false;
         }
+        crossing.overdue(cluster.now()).ifPresent(this::accept);
         if (!cluster.hasQuorum()) {
             return false;
         }
@@ -265,6 +273,7 @@ final class BackendStatusSync {
     /// Stores what a failover has led to. Its primary was found by asking the databases, whatever the nodes had forgotten.
     void writeResult(BackendStatuses statuses) {
         forgotten &= statuses.primaryNodeId() < 0;
+        crossing.forget();
         write(statuses);
     }
 
@@ -443,7 +452,11 @@ final class BackendStatusSync {
         if (isNewer) {
             reported.ifPresent(this::adoptVersion);
             warnOfUnknown(said.statuses());
-            take(configured(said.statuses()));
+            BackendStatuses newer = configured(said.statuses());
+            if (!cluster.backends().equals(Optional.of(newer))) {
+                crossing.await(newer, cluster.now());
+            }
+            take(newer);
             if (!isAsking()) {
                 announce();
             }
@@ -514,6 +527,7 @@ final class BackendStatusSync {
         watchedUntil = MonotonicTime.ZERO;
         halfWrittenUntil = MonotonicTime.ZERO;
         interlocked.forget();
+        crossing.forget();
         gatheredIn = NEVER;
         inquiry.clear();
         readers.clear();

@@ -105,6 +105,19 @@ final class DatedBackendStatusTest {
     }
 
     @Test
+    void reportThatTheBridgeMadeBeforeItGotTheNewerStatusDoesNotCount() {
+        SoloNode node = newLeader();
+        say(node, 0, PROMOTED, mark(1, Optional.empty()));
+
+        assertThat(words(2, Failovers.report(node, ALL_UP)))
+                .as("SAFETY: the former primary is not announced again")
+                .isEmpty();
+
+        Failovers.report(node, PROMOTED);
+        assertThat(wordTo(2, Failovers.report(node, ALL_UP)).statuses()).isEqualTo(ALL_UP);
+    }
+
+    @Test
     void whatTheLatestWordCallsBegunIsFinishedUnderItsName() {
         SoloNode node = newLeader();
         assertThat(runs(say(node, 0, ALL_UP, mark(3, Optional.of(BEGUN))))).isEmpty();
