@@ -5,6 +5,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.model.BackendState;
 import org.pgwatchdog.core.model.BackendStatuses;
@@ -18,6 +19,7 @@ public final class BackendStatusCache {
     private List<Integer> quarantined = List.of();
 
     private Runnable listener = () -> {};
+    private Consumer<BackendStatuses> store = _ -> {};
 
     public BackendStatusCache(InstantSource clock) {
         this.clock = clock;
@@ -26,6 +28,11 @@ public final class BackendStatusCache {
     /// Has a listener called at each change of the backend status. It must not block.
     public synchronized void onChange(Runnable given) {
         listener = given;
+    }
+
+    /// Has each new backend status passed to `given`, which must not block.
+    synchronized void storeWith(Consumer<BackendStatuses> given) {
+        store = given;
     }
 
     /// Stores the cluster's new backend status.
@@ -38,6 +45,7 @@ public final class BackendStatusCache {
         }
         if (!now.equals(last)) {
             listener.run();
+            store.accept(now);
         }
         last = now;
     }

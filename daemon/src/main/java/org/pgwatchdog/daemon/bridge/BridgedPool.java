@@ -15,7 +15,9 @@ import org.pgwatchdog.bridge.access.ClientHold;
 import org.pgwatchdog.bridge.access.PcpPool;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.engine.BackendChange;
+import org.pgwatchdog.bridge.engine.BridgeEngine;
 import org.pgwatchdog.bridge.engine.BridgeEvent;
+import org.pgwatchdog.bridge.engine.EngineSettings;
 import org.pgwatchdog.bridge.engine.HookCall;
 import org.pgwatchdog.bridge.engine.PoolNotice;
 import org.pgwatchdog.bridge.health.BackendReplication;
@@ -92,7 +94,7 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
                 new DatabaseDriver(settings, secrets, ledger, new BackendWarnings(node.notices()));
         this.bridge =
                 new PoolBridge(
-                        parts.engine(),
+                        engine(settings, parts.engine()),
                         new PoolBridge.Accesses(pool, databases, parts.hooks()),
                         settings.replication().managed()
                                 ? Optional.of(this::prepare)
@@ -128,6 +130,18 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
                                                 new PoolNodes(parts.pcp()),
                                                 node.snapshot()),
                                         () -> toolsOf(pool)));
+    }
+
+    private BridgeEngine engine(WatchdogSettings settings, EngineSettings forEngine) {
+        var stored = new StoredBackendStatus(settings.control().stateDirectory());
+        if (settings.poolUsesPrimaryOnly()) {
+            ledger.storeWith(stored::store);
+            return BridgeEngine.withPrimaryOnly(forEngine, stored.detached());
+        }
+        stored.discard();
+        return settings.replication().managed()
+                ? BridgeEngine.withManagedReplication(forEngine)
+                : new BridgeEngine(forEngine);
     }
 
     /// The vote is withdrawn and not delayed, because a failure during the restart says nothing about the time after it.

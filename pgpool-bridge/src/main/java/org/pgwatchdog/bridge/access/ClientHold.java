@@ -35,6 +35,9 @@ public final class ClientHold implements AutoCloseable {
     /// How long it may be busy otherwise, as with starting a process.
     private static final Duration BUSY_MAX = Duration.ofMillis(30);
 
+    /// How long the main process may be suspended while requests are queued for it.
+    private static final Duration BATCH_MAX = Duration.ofSeconds(1);
+
     private static final Duration LOOK = Duration.ofMillis(5);
 
     private final Optional<PoolTraces> traces;
@@ -61,6 +64,7 @@ public final class ClientHold implements AutoCloseable {
 
     /// Lets go of all that an earlier process held when it was killed.
     public synchronized void start() {
+        traces.flatMap(PoolTraces::main).ifPresent(main -> main.signal(PoolProcess.SIGCONT));
         held = children();
         release();
     }
@@ -156,6 +160,29 @@ public final class ClientHold implements AutoCloseable {
     PoolAccess.Verdict duringDetachmentOfStandby(Supplier<PoolAccess.Verdict> request) {
         return during(
                 request, BUSY_MAX, () -> holdAfterLogins(CHANGE_MAX, LOGIN_BEFORE_DETACHMENT));
+    }
+
+    /// The same for several requests, which Pgpool-II then carries out without its pause in between. Its main process is suspended
+    /// until all are queued. A busy one is not, because it may have to start the process that receives the requests.
+    PoolAccess.Verdict duringBatch(Supplier<PoolAccess.Verdict> requests) {
+        return during(
+                () -> {
+                    Optional<PoolProcess> idle =
+                            traces.flatMap(PoolTraces::main)
+                                    .filter(main -> waits(main, "select", "poll"));
+                    Runnable resume =
+                            () -> idle.ifPresent(main -> main.signal(PoolProcess.SIGCONT));
+                    idle.ifPresent(main -> main.signal(PoolProcess.SIGSTOP));
+                    CompletableFuture.delayedExecutor(BATCH_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                            .execute(resume);
+                    try {
+                        return requests.get();
+                    } finally {
+                        resume.run();
+                    }
+                },
+                LOGIN_MAX,
+                () -> hold(ATTACH_MAX));
     }
 
     /// @param busy how long to wait for a main process that is busy

@@ -1,9 +1,11 @@
 package org.pgwatchdog.bridge.access;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.pgwatchdog.bridge.engine.PoolChange;
 import org.pgwatchdog.bridge.engine.PoolView;
 import org.pgwatchdog.bridge.pcp.PcpAccepted;
@@ -35,6 +37,12 @@ public final class PcpPool implements PoolAccess {
     private volatile String seen = "";
     private volatile boolean hadChanges;
     private volatile int primary = -1;
+
+    /// The only backend that was attached at the last status query; negative if there were several, or none.
+    private volatile int only = -1;
+
+    /// The process that accepted the last status query, if there was only one backend.
+    private volatile Optional<PoolProcess> pcpProcess = Optional.empty();
 
     /// A pool that is not freed when it hangs or mixes up its backends.
     ///
@@ -92,6 +100,14 @@ public final class PcpPool implements PoolAccess {
         }
         PoolView view = new PoolView(backends, incarnation, now.hasRoles(), hadChanges);
         primary = view.primary();
+        int[] attached = IntStream.range(0, backends.size()).filter(view::isAttached).toArray();
+        only = attached.length == 1 ? attached[0] : -1;
+        pcpProcess =
+                only < 0
+                        ? Optional.empty()
+                        : traces.processes().stream()
+                                .filter(PoolProcess::acceptsPcp)
+                                .min(Comparator.comparingLong(PoolProcess::pid));
         return new Look.Seen(view);
     }
 
@@ -127,7 +143,13 @@ public final class PcpPool implements PoolAccess {
 
     @Override
     public Optional<String> sign() {
-        return traces.sign();
+        boolean hasChanged = pcpProcess.filter(process -> !process.exists()).isPresent();
+        return traces.sign().map(files -> hasChanged ? files + " changed" : files);
+    }
+
+    @Override
+    public boolean signShowsLastDetachment() {
+        return pcpProcess.isPresent();
     }
 
     @Override
@@ -167,6 +189,10 @@ public final class PcpPool implements PoolAccess {
 
     @Override
     public Verdict change(PoolChange change) {
+        int old = only;
+        if (change instanceof PoolChange.Promote(int id) && old >= 0 && old != id) {
+            return exchange(old, id);
+        }
         if (change instanceof PoolChange.Detach(int id)) {
             sessions.freeWorker(id);
         }
@@ -177,6 +203,16 @@ public final class PcpPool implements PoolAccess {
                     hold.duringDetachmentOfStandby(request);
             case PoolChange.Detach _, PoolChange.Promote _ -> hold.during(request);
         };
+    }
+
+    /// Replaces the only backend. Pgpool-II promotes no backend that is detached.
+    private Verdict exchange(int old, int successor) {
+        sessions.freeWorker(old);
+        List<PoolChange> steps = PrimaryExchange.steps(sessions.backends(), old, successor);
+        return hold.duringBatch(() -> {
+            Verdict first = request(steps.getFirst());
+            return first.accepted() ? request(steps.getLast()) : first;
+        });
     }
 
     private Verdict request(PoolChange change) {

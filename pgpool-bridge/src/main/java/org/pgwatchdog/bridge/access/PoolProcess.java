@@ -53,6 +53,15 @@ record PoolProcess(long pid) {
         return read("cmdline").startsWith(WORKER);
     }
 
+    /// Whether it is the one that accepts PCP connections. Pgpool-II replaces it after each change of a backend.
+    boolean acceptsPcp() {
+        return read("cmdline").startsWith(TITLE + "PCP: wait for connection");
+    }
+
+    boolean exists() {
+        return Files.exists(Path.of("/proc/" + pid));
+    }
+
     /// Whether it serves a client, or waits for one.
     boolean servesClients() {
         return servesClients(read("cmdline"));

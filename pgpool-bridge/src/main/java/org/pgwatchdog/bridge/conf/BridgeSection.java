@@ -169,6 +169,7 @@ record BridgeSection(ConfigValues configValues) {
         FailoverPriorities.judge(configValues);
         SynchronousSetting.judge(configValues);
         DatabaseCheckSetting.judge(configValues);
+        PrimaryOnlySetting.judge(configValues, bridge);
         PeerTlsMode.judge(configValues);
         if (bridge.mode() == Mode.OFF) {
             return;

@@ -21,6 +21,7 @@ final class OwnParameters {
                             VipSection.OWN,
                             AwsSection.OWN,
                             BridgeSection.OWN,
+                            PrimaryOnlySetting.OWN,
                             ReplicationSettings.OWN,
                             SynchronousSetting.OWN,
                             FailoverLimitSettings.OWN,

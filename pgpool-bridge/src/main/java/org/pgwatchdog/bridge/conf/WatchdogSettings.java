@@ -86,6 +86,11 @@ public record WatchdogSettings(
         return DatabaseCheckSetting.of(values());
     }
 
+    /// `bridge_primary_only`; false if another setting keeps it from having an effect.
+    public boolean poolUsesPrimaryOnly() {
+        return PrimaryOnlySetting.of(values(), bridge());
+    }
+
     /// Which peers may connect without TLS.
     public PeerTlsMode peerTls() {
         return PeerTlsMode.of(values());

@@ -22,6 +22,7 @@ public final class BridgeEngine {
     private final DesiredChanges desiredChanges;
     private final OwnChanges own;
     private final ChangeSources sources;
+    private final PrimaryOnlyPlan primaryOnly;
     private final PoolReconciler reconciler;
     private final FollowPrimary follow;
     private final FailoverExecutor execution;
@@ -32,28 +33,39 @@ public final class BridgeEngine {
     private final StandbyWatch standbys;
     private final WaitingStandbys waiting;
     private final Map<Integer, MonotonicTime> autoFailbacks = new TreeMap<>();
+    private final List<Integer> storedAsDetached;
     private MonotonicTime seedBy = MonotonicTime.NEVER;
 
     /// An engine for a cluster whose standbys are promoted by the operator's commands or by another tool.
     public BridgeEngine(EngineSettings settings) {
-        this(settings, false);
+        this(new EngineState(settings, false, false), List.of());
     }
 
     /// An engine for `manage_replication`. It passes each change to replication as [BridgeAction.Prepare], and itself neither
     /// chooses a successor nor detaches or attaches a standby because of what it follows.
     public static BridgeEngine withManagedReplication(EngineSettings settings) {
-        return new BridgeEngine(settings, true);
+        return new BridgeEngine(new EngineState(settings, true, false), List.of());
     }
 
-    private BridgeEngine(EngineSettings settings, boolean managedReplication) {
-        state = new EngineState(settings, managedReplication);
+    /// An engine for `manage_replication` whose pool has only the primary attached. Its [PoolChange.Promote] can name a backend
+    /// that is not attached, which then takes the place of the pool's only backend.
+    ///
+    /// @param detached the backends that were detached in the cluster when this node last ran
+    public static BridgeEngine withPrimaryOnly(EngineSettings settings, List<Integer> detached) {
+        return new BridgeEngine(new EngineState(settings, true, true), detached);
+    }
+
+    private BridgeEngine(EngineState state, List<Integer> storedAsDetached) {
+        this.state = state;
+        this.storedAsDetached = List.copyOf(storedAsDetached);
         callers = new WaitingCallers(state);
         blackout = new AllBackendsUnreachable(state);
         checks = new AttachChecks(state);
         desiredChanges = new DesiredChanges(state, callers, blackout, checks);
         own = new OwnChanges();
         sources = new ChangeSources(state, desiredChanges, callers, own, blackout);
-        reconciler = new PoolReconciler(state, desiredChanges, sources, own, blackout);
+        primaryOnly = new PrimaryOnlyPlan(state, desiredChanges);
+        reconciler = new PoolReconciler(state, desiredChanges, sources, own, blackout, primaryOnly);
         follow = new FollowPrimary(state, reconciler::lagsBehind, this::failsOver);
         second = new SecondPrimary(state);
         execution = new FailoverExecutor(state, follow, second, checks);
@@ -134,6 +146,7 @@ public final class BridgeEngine {
         return desiredChanges
                 .deadline()
                 .earlierOf(reconciler.deadline())
+                .earlierOf(primaryOnly.deadline())
                 .earlierOf(execution.deadline())
                 .earlierOf(follow.deadline())
                 .earlierOf(callers.deadline())
@@ -222,7 +235,7 @@ public final class BridgeEngine {
         state.role(role);
         known.ifPresent(state.backends()::take);
         if (role == PoolRole.LEADER) {
-            boolean asksPool = state.settings().canApply();
+            boolean asksPool = state.settings().canApply() && !state.isPrimaryOnly();
             seedBy =
                     state.now()
                             .plus(
@@ -239,7 +252,8 @@ public final class BridgeEngine {
     }
 
     /// Gives a leader without any backend status that of its pool. If the pool does not tell it within
-    /// [EngineLimits#SEED_PATIENCE], all backends count as attached.
+    /// [EngineLimits#SEED_PATIENCE], all backends count as attached. A pool that uses only the primary tells only which backend that
+    /// is; the rest is what this node has stored.
     private void seed() {
         boolean needed = state.leads() && !state.settings().backends().isEmpty();
         if (!needed || state.backends().statuses().isPresent()) {
@@ -247,16 +261,23 @@ public final class BridgeEngine {
             addNewBackends();
             return;
         }
-        Optional<BackendStatuses> seed = reconciler.view().map(this::statusesOf);
-        boolean fromFile = reconciler.view().filter(pool -> !pool.hadChanges()).isPresent();
+        Optional<BackendStatuses> seed =
+                reconciler
+                        .view()
+                        .map(pool ->
+                                state.isPrimaryOnly()
+                                        ? storedWithPrimaryOf(pool)
+                                        : statusesOf(pool));
+        boolean fromFile =
+                reconciler.view().map(pool -> !pool.hadChanges()).orElse(state.isPrimaryOnly());
         if (seed.isEmpty() && state.now().hasReached(seedBy)) {
-            if (state.settings().canApply()) {
+            if (state.settings().canApply() && !state.isPrimaryOnly()) {
                 state.tell(
                         NoticeLevel.WARN,
                         "the local Pgpool-II has not reported which backends are"
                                 + " attached: taking all of them to be attached");
             }
-            seed = Optional.of(allAttached());
+            seed = Optional.of(stored(BackendStatuses.PRIMARY_UNDETERMINED));
         }
         seed.ifPresent(statuses -> {
             seedBy = MonotonicTime.NEVER;
@@ -292,18 +313,13 @@ public final class BridgeEngine {
         }
     }
 
-    /// Takes over the cluster's backend status. A new leader may have reported that of its pool in the same moment, which
-    /// must not count then.
+    /// Takes over the cluster's backend status. On a leader, the core disregards this bridge's reports until it reports that
+    /// status, because they may have been made before.
     private void heard(BackendStatuses statuses) {
-        boolean crossed =
-                state.leads()
-                        && state.backends()
-                                .statuses()
-                                .filter(reported -> !reported.equals(statuses))
-                                .isPresent();
+        boolean isNew = state.leads() && !state.backends().statuses().equals(Optional.of(statuses));
         state.backends().take(statuses);
         standbys.clusterKnows();
-        if (crossed) {
+        if (isNew) {
             state.report();
         }
     }
@@ -324,17 +340,29 @@ public final class BridgeEngine {
         return new BackendStatuses(states, known ? seen : unknown);
     }
 
-    private BackendStatuses allAttached() {
+    private BackendStatuses storedWithPrimaryOf(PoolView view) {
+        int seen = statusesOf(view).primaryNodeId();
+        boolean known = state.settings().isUsed(seen) && !storedAsDetached.contains(seen);
+        return stored(known ? seen : BackendStatuses.PRIMARY_NONE);
+    }
+
+    /// All backends are attached, except those that this node has stored as detached.
+    private BackendStatuses stored(int primaryId) {
         List<BackendState> states = new ArrayList<>();
         for (int id = 0; id < state.settings().backends().size(); id++) {
-            states.add(state.settings().isUsed(id) ? BackendState.WAITING : BackendState.UNUSED);
+            BackendState used =
+                    storedAsDetached.contains(id) ? BackendState.DOWN : BackendState.WAITING;
+            states.add(state.settings().isUsed(id) ? used : BackendState.UNUSED);
         }
-        return new BackendStatuses(states, BackendStatuses.PRIMARY_UNDETERMINED);
+        return new BackendStatuses(states, primaryId);
     }
 
     // Results from the databases.
 
     private void probed(long token, boolean alive, String detail) {
+        if (primaryOnly.probed(token, alive)) {
+            return;
+        }
         OptionalInt quarantined = quarantine.answered(token);
         if (quarantined.isEmpty()) {
             desiredChanges.probed(token, alive, detail);
@@ -352,7 +380,7 @@ public final class BridgeEngine {
     }
 
     private void surveyed(long token, List<BackendRole> roles) {
-        if (!primary.surveyed(token, roles)) {
+        if (!primaryOnly.surveyed(token, roles) && !primary.surveyed(token, roles)) {
             execution.surveyed(token, roles);
         }
     }

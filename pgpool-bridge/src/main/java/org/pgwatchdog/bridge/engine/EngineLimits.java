@@ -140,6 +140,12 @@ public final class EngineLimits {
     /// How long a switchover waits until the leader's pool has detached the old primary.
     public static final Duration RELEASE_MAX = Duration.ofSeconds(5);
 
+    /// Pause between two questions for the role of a primary that the pool does not use yet ([PrimaryOnlyPlan]).
+    static final Duration PRIMARY_ROLE_INTERVAL = Duration.ofMillis(250);
+
+    /// Time during which a server that was found to be the primary may be attached without another question.
+    static final Duration PRIMARY_ROLE_MEMORY = Duration.ofSeconds(3);
+
     /// Time after which a survey of the backends' roles counts as failed.
     public static final Duration SURVEY_PATIENCE = Duration.ofSeconds(15);
 

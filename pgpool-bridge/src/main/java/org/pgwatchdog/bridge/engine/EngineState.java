@@ -18,6 +18,7 @@ import org.pgwatchdog.core.model.PoolRole;
 final class EngineState {
     private final EngineSettings settings;
     private final boolean managedReplication;
+    private final boolean primaryOnly;
     private final ClusterBackends backends = new ClusterBackends();
     private List<BridgeAction> actions = new ArrayList<>();
     private MonotonicTime now = MonotonicTime.ZERO;
@@ -31,7 +32,8 @@ final class EngineState {
 
     private record Alarm(MonotonicTime at, Duration pause) {}
 
-    EngineState(EngineSettings settings, boolean managedReplication) {
+    EngineState(EngineSettings settings, boolean managedReplication, boolean primaryOnly) {
+        this.primaryOnly = primaryOnly;
         this.settings = settings;
         this.managedReplication = managedReplication;
     }
@@ -39,6 +41,11 @@ final class EngineState {
     /// Whether the module `replication` chooses the primary and decides which standbys are attached.
     boolean isReplicationManaged() {
         return managedReplication;
+    }
+
+    /// Whether the local pool has only the primary attached. Its backend status then says nothing about the standbys.
+    boolean isPrimaryOnly() {
+        return primaryOnly;
     }
 
     EngineSettings settings() {

@@ -82,7 +82,7 @@ final class OwnChanges {
         return switch (what) {
             case PoolChange.Attach(int own) -> attached && own == id;
             case PoolChange.Detach(int own) -> !attached && own == id;
-            case PoolChange.Promote(int own) -> !attached && own != id;
+            case PoolChange.Promote(int own) -> attached == (own == id);
         };
     }
 

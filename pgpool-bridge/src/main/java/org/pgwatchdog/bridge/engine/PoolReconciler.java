@@ -31,6 +31,7 @@ final class PoolReconciler {
     private final ChangeSources sources;
     private final OwnChanges own;
     private final AllBackendsUnreachable blackout;
+    private final PrimaryOnlyPlan primaryOnly;
     private final AssumedPrimary assumed = new AssumedPrimary();
     private final StuckPool stuck;
     private final Map<String, MonotonicTime> resting = new TreeMap<>();
@@ -57,7 +58,9 @@ final class PoolReconciler {
             DesiredChanges desiredChanges,
             ChangeSources sources,
             OwnChanges own,
-            AllBackendsUnreachable blackout) {
+            AllBackendsUnreachable blackout,
+            PrimaryOnlyPlan primaryOnly) {
+        this.primaryOnly = primaryOnly;
         this.own = own;
         this.blackout = blackout;
         this.state = state;
@@ -159,7 +162,7 @@ final class PoolReconciler {
         if (state.backends().statuses().isEmpty()) {
             return;
         }
-        if (isPromotedByHand(before, now)) {
+        if (!state.isPrimaryOnly() && isPromotedByHand(before, now)) {
             int old = before.primary() >= 0 ? before.primary() : state.backends().primary();
             sources.poolPromoted(now.primary(), old);
             return;
@@ -168,7 +171,8 @@ final class PoolReconciler {
             boolean attached = now.isAttached(id);
             if (before.isAttached(id) == attached
                     || own.explain(before, id, attached)
-                    || isFollowerOfLost(before, now, id)) {
+                    || isFollowerOfLost(before, now, id)
+                    || (state.isPrimaryOnly() && !attached && id != state.backends().primary())) {
                 continue;
             }
             if (attached == state.backends().wantsAttached(id)) {
@@ -264,13 +268,16 @@ final class PoolReconciler {
     }
 
     /// Where pgpool writes to all backends, one that starts with a backend status of its own makes the backends differ with
-    /// the first client.
+    /// the first client. One that uses only the primary would send its first clients to a former primary.
     private void leaveStatus() {
-        BackendStatuses now = state.backends().statuses().orElse(null);
-        if (failedLooks > 0
-                && now != null
-                && !now.equals(left)
-                && state.settings().poolReplicates()) {
+        Optional<BackendStatuses> wanted =
+                state.isPrimaryOnly()
+                        ? primaryOnly.statusForStart()
+                        : state.backends()
+                                .statuses()
+                                .filter(_ -> state.settings().poolReplicates());
+        BackendStatuses now = wanted.orElse(null);
+        if (failedLooks > 0 && now != null && !now.equals(left)) {
             left = now;
             state.act(new BridgeAction.LeaveStatus(now));
         }
@@ -279,19 +286,25 @@ final class PoolReconciler {
     /// Starts the next change that the pool needs; called at the end of each step.
     void reconcile() {
         reportLeftOut();
-        leaveStatus();
         // The cluster's primary may have become known since the last view.
         PoolView view = last == null ? null : assumed.complete(last, state.backends().primary());
         last = view;
-        boolean searching = view != null && isSearching(view);
+        boolean searching = view != null && !state.isPrimaryOnly() && isSearching(view);
         stuck.tick(!ownSearchEnds.isNever(), view().filter(_ -> failedLooks == 0));
         boolean possible =
                 state.settings().canApply() && reachable && state.backends().statuses().isPresent();
+        if (state.isPrimaryOnly()) {
+            primaryOnly.tick(view().filter(_ -> possible && change == null));
+        }
+        leaveStatus();
         if (view == null || !possible || change != null || searching) {
             promoteAt = MonotonicTime.NEVER;
             return;
         }
-        Optional<PoolChange> next = nextFor(view).or(() -> lastResort(view));
+        Optional<PoolChange> next =
+                state.isPrimaryOnly()
+                        ? firstNotResting(primaryOnly.changesFor(view))
+                        : nextFor(view).or(() -> lastResort(view));
         if (next.isPresent()) {
             begin(next.get());
         } else if (resting.isEmpty()) {
@@ -335,7 +348,9 @@ final class PoolReconciler {
                     NoticeLevel.INFO,
                     "asking the local Pgpool-II to "
                             + inWords(next)
-                            + ", to match the cluster's status");
+                            + (state.isPrimaryOnly()
+                                    ? ", so that it uses only the primary"
+                                    : ", to match the cluster's status"));
         }
         request(next);
     }
@@ -346,6 +361,7 @@ final class PoolReconciler {
         promoteAt = MonotonicTime.NEVER;
         due = state.now().plus(patience(next));
         own.add(next, state.now());
+        primaryOnly.forgetAnswers();
         state.act(new BridgeAction.ChangePool(next));
     }
 
@@ -354,10 +370,11 @@ final class PoolReconciler {
         PoolChange current = change;
         boolean late = current != null && state.now().hasReached(due);
         if (current != null && late) {
-            boolean promotion = current instanceof PoolChange.Promote;
             rest(
                     current,
-                    promotion ? EngineLimits.PROMOTE_RETRY : EngineLimits.CHANGE_RETRY,
+                    detachesStandbys(current)
+                            ? EngineLimits.PROMOTE_RETRY
+                            : EngineLimits.CHANGE_RETRY,
                     "the local Pgpool-II was asked to "
                             + inWords(current)
                             + (accepted
@@ -424,6 +441,10 @@ final class PoolReconciler {
                 needed.add(new PoolChange.Attach(id));
             }
         }
+        return firstNotResting(needed);
+    }
+
+    private Optional<PoolChange> firstNotResting(List<PoolChange> needed) {
         return needed.stream().filter(one -> !resting.containsKey(inWords(one))).findFirst();
     }
 
@@ -511,11 +532,14 @@ final class PoolReconciler {
     /// How long a change may take before it is requested again. Repeating an attachment or detachment does no harm, and
     /// helps: a child of pgpool that connects to a backend during its detachment marks it attached again. A second
     /// promotion would be one more failover.
-    private static Duration patience(PoolChange change) {
-        return switch (change) {
-            case PoolChange.Detach _, PoolChange.Attach _ -> EngineLimits.CHANGE_PATIENCE;
-            case PoolChange.Promote _ -> EngineLimits.PROMOTE_PATIENCE;
-        };
+    private Duration patience(PoolChange about) {
+        return detachesStandbys(about)
+                ? EngineLimits.PROMOTE_PATIENCE
+                : EngineLimits.CHANGE_PATIENCE;
+    }
+
+    private boolean detachesStandbys(PoolChange about) {
+        return about instanceof PoolChange.Promote && !state.isPrimaryOnly();
     }
 
     private static String inWords(PoolChange change) {

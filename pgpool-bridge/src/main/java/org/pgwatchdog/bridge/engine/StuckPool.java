@@ -103,6 +103,11 @@ final class StuckPool {
             forceFrom = state.now().plus(EngineLimits.STUCK_PROCESS);
         } else if (state.now().hasReached(due)) {
             due = state.now().plus(EngineLimits.STUCK_POOL_AGAIN);
+            if (state.isPrimaryOnly()) {
+                // At its start, the pool connects to the primary in its status file before it opens
+                // PCP.
+                state.act(new BridgeAction.StopWaiting(given));
+            }
             state.act(new BridgeAction.ReleasePool(given, state.now().hasReached(forceFrom)));
         }
     }

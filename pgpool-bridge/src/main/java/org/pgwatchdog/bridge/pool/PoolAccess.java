@@ -20,6 +20,11 @@ public interface PoolAccess {
         return false;
     }
 
+    /// Whether [#sign] also changes when the last backend is detached, which Pgpool-II does not write to its status file.
+    default boolean signShowsLastDetachment() {
+        return false;
+    }
+
     /// Logs in as a client does. True if pgpool answers that it has mixed up its backends, false after any other outcome.
     default boolean isMixedUp() {
         return false;

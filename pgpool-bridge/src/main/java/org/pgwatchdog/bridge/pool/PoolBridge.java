@@ -90,10 +90,26 @@ public final class PoolBridge implements AutoCloseable {
             ClusterLink cluster,
             Supplier<MonotonicTime> clock,
             Duration pollInterval) {
-        this.engine =
+        this(
                 replication.isPresent()
                         ? BridgeEngine.withManagedReplication(settings)
-                        : new BridgeEngine(settings);
+                        : new BridgeEngine(settings),
+                accesses,
+                replication,
+                cluster,
+                clock,
+                pollInterval);
+    }
+
+    /// Creates a bridge that is not started yet, for an engine that has handled no event.
+    public PoolBridge(
+            BridgeEngine engine,
+            Accesses accesses,
+            Optional<ReplicationAccess> replication,
+            ClusterLink cluster,
+            Supplier<MonotonicTime> clock,
+            Duration pollInterval) {
+        this.engine = engine;
         this.replication = replication;
         this.accesses = accesses;
         this.cluster = cluster;

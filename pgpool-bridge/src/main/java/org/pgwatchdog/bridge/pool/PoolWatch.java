@@ -78,10 +78,10 @@ final class PoolWatch implements AutoCloseable {
         return isCalm ? BridgeLimits.LOOK_WHEN_CALM : BridgeLimits.LOOK_WITH_SIGN;
     }
 
-    /// Pgpool-II does not write its status file when it detaches the last backend.
     private boolean isEveryChangeSignaled(PoolView view) {
-        return view.backends().stream().filter(one -> one.used() && one.attached()).count() > 1
-                && pool.signShowsAllChanges();
+        long attached =
+                view.backends().stream().filter(one -> one.used() && one.attached()).count();
+        return (attached > 1 || pool.signShowsLastDetachment()) && pool.signShowsAllChanges();
     }
 
     /// Waits until [#lookNow] is called or [PoolAccess#sign] changes (true), or the pause is over (false).

@@ -45,6 +45,11 @@ final class EngineRun {
         return new EngineRun(BridgeEngine.withManagedReplication(backends.settings()));
     }
 
+    /// With `bridge_primary_only`, on a node that has stored these backends as detached.
+    static EngineRun primaryOnly(Backends backends, List<Integer> detached) {
+        return new EngineRun(BridgeEngine.withPrimaryOnly(backends.settings(), detached));
+    }
+
     static EngineRun of(Backends backends) {
         return new EngineRun(backends.settings());
     }

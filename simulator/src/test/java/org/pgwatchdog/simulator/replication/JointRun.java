@@ -38,6 +38,12 @@ final class JointRun {
         this.cluster = (JointWatchdogs) world.cluster;
     }
 
+    /// Has every Pgpool-II use only the primary.
+    JointRun withPrimaryOnly() {
+        world.primaryOnly = true;
+        return this;
+    }
+
     /// Plays the run to its end, and returns the complaint if there is one.
     Optional<String> run() {
         return run(this::randomFaults);
@@ -146,7 +152,10 @@ final class JointRun {
                         && List.copyOf(pool.attached)
                                 .equals(
                                         view.attached().stream()
-                                                .filter(id -> !isOff(id))
+                                                .filter(id ->
+                                                        world.primaryOnly
+                                                                ? id == primary
+                                                                : !isOff(id))
                                                 .sorted()
                                                 .toList())
                         && world.databases.stream()

@@ -38,6 +38,26 @@ final class JointSeedsTest {
         assertThat(recoveries).as("recoveries while a host stayed off").isGreaterThan(SEEDS / 5);
     }
 
+    @Test
+    void allPromisesHoldIfThePoolsUseOnlyThePrimary() {
+        Long only = Long.getLong("joint.seed");
+        LongStream seeds = only == null ? LongStream.range(0, SEEDS) : LongStream.of(only);
+        seeds.forEach(seed -> {
+            JointRun run = new JointRun(seed, Mutant.NONE).withPrimaryOnly();
+            Optional<String> complaint = run.run();
+            if (only != null) {
+                run.world.story.forEach(System.out::println);
+            }
+            assertThat(complaint).as(COMMAND.replace("Hold", "Hold*"), seed).isEmpty();
+        });
+    }
+
+    /// The host of a replaced primary becomes the leader, and its core handles an old report of its bridge after the newer status.
+    @Test
+    void anOutdatedReportOfTheBridgeDoesNotResumeAReplacedPrimary() {
+        assertThat(new JointRun(104, Mutant.NONE).withPrimaryOnly().run()).isEmpty();
+    }
+
     /// With two hosts and a witness store, node 0 is down during a failover, and later leads alone with its old backend status. When the
     /// other host returns, the status names a primary that has been replaced.
     @Test

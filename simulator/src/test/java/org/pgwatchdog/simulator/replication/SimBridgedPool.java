@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.pgwatchdog.bridge.engine.BackendChange;
 import org.pgwatchdog.bridge.engine.BridgeAction;
 import org.pgwatchdog.bridge.engine.BridgeEngine;
@@ -49,7 +50,11 @@ final class SimBridgedPool {
         this.daemon = daemon;
         this.core = core;
         this.pool = pool;
-        this.engine = BridgeEngine.withManagedReplication(settings(world.plan.size()));
+        EngineSettings settings = settings(world.plan.size());
+        this.engine =
+                world.primaryOnly
+                        ? BridgeEngine.withPrimaryOnly(settings, pool.storedAsDetached)
+                        : BridgeEngine.withManagedReplication(settings);
         this.questions = new SimQuestions(world, daemon);
         this.silentHosts = new SimSilentHosts(world, daemon, core, this);
         for (SimPostgres database : world.databases) {
@@ -127,6 +132,13 @@ final class SimBridgedPool {
     private void note(BackendStatuses known) {
         if (!statuses.equals(Optional.of(known))) {
             statuses = Optional.of(known);
+            if (known.states().stream().anyMatch(BackendState::isAttached)) {
+                pool.storedAsDetached =
+                        IntStream.range(0, known.states().size())
+                                .filter(id -> known.states().get(id) == BackendState.DOWN)
+                                .boxed()
+                                .toList();
+            }
             daemon.hurry();
         }
     }

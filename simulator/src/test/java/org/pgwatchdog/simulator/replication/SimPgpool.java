@@ -20,6 +20,10 @@ final class SimPgpool {
 
     final SortedSet<Integer> attached = new TreeSet<>();
     int primary;
+
+    /// What `StoredBackendStatus` keeps on the same disk.
+    List<Integer> storedAsDetached = List.of();
+
     private final World world;
     private final SimHost host;
     private final Deque<PoolChange> requests = new ArrayDeque<>();
@@ -93,7 +97,15 @@ final class SimPgpool {
         if (!answers() || isPointless) {
             return false;
         }
-        requests.add(change);
+        if (change instanceof PoolChange.Promote(int id)
+                && attached.size() == 1
+                && !attached.contains(id)) {
+            // What `PcpPool` requests instead.
+            requests.add(new PoolChange.Detach(attached.getFirst()));
+            requests.add(new PoolChange.Attach(id));
+        } else {
+            requests.add(change);
+        }
         proceed();
         return true;
     }

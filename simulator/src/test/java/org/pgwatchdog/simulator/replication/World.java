@@ -23,6 +23,10 @@ final class World {
 
     final Prng chance;
     final Plan plan;
+
+    /// `bridge_primary_only`; set before the run begins.
+    boolean primaryOnly;
+
     final Mutant mutant;
     final String synchronousNames;
     final Slots slots;

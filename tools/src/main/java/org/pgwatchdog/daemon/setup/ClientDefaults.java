@@ -69,7 +69,7 @@ final class ClientDefaults {
         offer("reserved_connections", "1");
         // After a power failure, Pgpool-II searches for this long before pgwatchdog can tell it
         // anything.
-        offer("search_primary_node_timeout", "3");
+        offer("search_primary_node_timeout", request.replication().balancesLoad() ? "3" : "1");
         if (isUnset("ssl") && isUnset("ssl_key") && isUnset("ssl_cert")) {
             forPool.put("ssl", "on");
             forPool.put("ssl_key", request.inHost(key()));

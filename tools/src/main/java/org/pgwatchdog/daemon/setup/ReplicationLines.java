@@ -14,6 +14,8 @@ import org.pgwatchdog.core.model.BackendStatuses;
 /// The lines of the configuration that `manage_replication` needs. For a new cluster they include the backends: one on the
 /// host of each node.
 final class ReplicationLines {
+    private static final String PRIMARY_ONLY = "bridge_primary_only";
+
     private final Configuration conf;
     private final Host host;
     private final SetupRequest request;
@@ -132,6 +134,26 @@ final class ReplicationLines {
                     "3",
                     "long enough for a restart of PostgreSQL, but a server that hangs is replaced");
             own.add("health_check_max_retries", "2", "");
+            primaryOnly(own);
+        }
+    }
+
+    private void primaryOnly(OwnFile own) {
+        boolean balances =
+                !PgpoolConf.isOff(
+                        forPool.getOrDefault(
+                                "load_balance_mode",
+                                conf.poolValue("load_balance_mode").orElse("on")));
+        boolean queries =
+                conf.text("wd_lifecheck_method").filter("query"::equalsIgnoreCase).isPresent();
+        if (!balances && !queries && conf.value(PRIMARY_ONLY).isEmpty()) {
+            own.add(PRIMARY_ONLY, "on", "no standby can affect the clients of Pgpool-II");
+            if (conf.value("bridge_pcp_listen").isEmpty()) {
+                own.add(
+                        "bridge_pcp_listen",
+                        "localhost:9897",
+                        "here the PCP tools show and change the cluster's status of the standbys");
+            }
         }
     }
 

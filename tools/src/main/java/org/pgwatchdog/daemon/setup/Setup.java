@@ -140,6 +140,7 @@ public final class Setup {
         clientFiles(replication.clients(), nodes.get(node.id()), result.settings());
         if (replication.isNew() && host.startsServices()) {
             shutdownUnit = ShutdownUnit.ifDisabled(request);
+            restartPoolOnFailure();
         }
         return finish(
                 result,
@@ -446,6 +447,16 @@ public final class Setup {
             }
         }
         return startCommand(postgres, settings, service);
+    }
+
+    private void restartPoolOnFailure() {
+        if (host.services().contains(poolUnit())) {
+            PoolRestart restart = new PoolRestart(request.root(), poolUnit());
+            report.add(restart.report());
+            if (request.editsPool()) {
+                files.add(restart.file());
+            }
+        }
     }
 
     private String poolUnit() {

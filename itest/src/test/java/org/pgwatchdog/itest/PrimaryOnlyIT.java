@@ -1,0 +1,196 @@
+package org.pgwatchdog.itest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.Command;
+
+/// `docs/primary-only.md` on the README's cluster: what the clients of Pgpool-II see.
+@RequiresSystemd
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(Steps.class)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Turn(databases = true, minutes = 2)
+class PrimaryOnlyIT {
+    private static final String PAGE = "primary-only.md";
+
+    private InstalledCluster cluster;
+
+    @BeforeAll
+    void createCluster() throws IOException {
+        cluster = new InstalledCluster(3);
+        cluster.createAsInTheReadme();
+        cluster.sql(0, RowWriter.SCHEMA);
+    }
+
+    @AfterAll
+    void removeCluster() {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @Test
+    @Order(1)
+    void standbysAffectNoClient() throws SQLException {
+        awaitPools(List.of(0));
+        try (Connection session = connect(cluster.network().vip())) {
+            String process = ask(session, "SELECT pg_backend_pid()");
+            assertThat(
+                            cluster.sql(
+                                    1,
+                                    "SELECT count(*) FROM pg_stat_activity WHERE usename = 'app'"))
+                    .isEqualTo("0");
+
+            cluster.sh(
+                    2,
+                    "sed -i '1i host all app all reject' /etc/postgresql/*/main/pg_hba.conf; systemctl reload postgresql");
+            cluster.sh(1, "systemctl restart postgresql@" + cluster.version(1) + "-main");
+
+            connect(cluster.network().vip()).close();
+            cluster.sh(
+                    2, "sed -i 1d /etc/postgresql/*/main/pg_hba.conf; systemctl reload postgresql");
+            cluster.awaitCluster(0);
+            assertThat(ask(session, "SELECT pg_backend_pid()")).isEqualTo(process);
+        }
+    }
+
+    @Test
+    @Order(2)
+    void stoppedPoolStartsWithTheNewPrimaryAndAKilledOneIsRestarted() throws SQLException {
+        int spare = (cluster.network().holders().iterator().next() + 1) % 3;
+        cluster.sh(spare, "systemctl stop pgpool2");
+
+        cluster.type(0, "pgwatchdog database switchover --to 1");
+
+        try (Connection session = connect(cluster.network().vip())) {
+            assertThat(ask(session, "SHOW transaction_read_only")).isEqualTo("off");
+        }
+        cluster.awaitCluster(1);
+        cluster.await(
+                "the status file of the stopped Pgpool-II",
+                () ->
+                        Optional.of(cluster.sh(spare, "cat /var/log/postgresql/pgpool_status"))
+                                .filter(text -> !text.equals("down\nup\ndown\n")));
+        cluster.sh(spare, "systemctl start pgpool2");
+        awaitPools(List.of(1));
+        cluster.sh(spare, "kill -KILL $(systemctl show -P MainPID pgpool2)");
+        cluster.await(
+                "a restart of Pgpool-II",
+                () ->
+                        Optional.of(cluster.machine(spare).property("pgpool2", "NRestarts"))
+                                .filter("0"::equals));
+        awaitPools(List.of(1));
+    }
+
+    @Test
+    @Order(3)
+    void standbyIsDetachedOnOurPcpPortAndStaysSoWhenAllDaemonsRestart() {
+        String pcp =
+                "cd /; runuser -u postgres -- env PCPPASSFILE=/etc/pgwatchdog/pcppass pcp_%s_node -w -h localhost -p 9897 -U pgwatchdog -n 2";
+        cluster.sh(
+                0,
+                "sed -i 's/^[^:]*:[^:]*:/*:*:/' /etc/pgwatchdog/pcppass; "
+                        + pcp.formatted("detach"));
+        for (int id : cluster.backends()) {
+            cluster.await(
+                    "the stored backend status",
+                    () ->
+                            Optional.of(cluster.sh(id, "cat /var/lib/pgwatchdog/backend_status"))
+                                    .filter(text -> !text.equals("up\nup\ndown\n")));
+        }
+
+        cluster.backends().forEach(id -> cluster.sh(id, "systemctl stop pgwatchdog"));
+        cluster.backends().forEach(id -> cluster.sh(id, "systemctl start pgwatchdog"));
+
+        cluster.awaitStatus(
+                status -> status.matches("(?s).*\n0 +pg1:5432 +up .*\n2 +pg3:5432 +down .*"));
+        cluster.sh(0, pcp.formatted("attach"));
+        cluster.awaitCluster(1);
+    }
+
+    @Test
+    @Order(4)
+    void loadBalancingIsTurnedOnAndOffDuringASession() throws SQLException {
+        awaitPools(List.of(1));
+        try (Connection session = connect(cluster.network().vip())) {
+            String process = ask(session, "SELECT pg_backend_pid()");
+
+            cluster.backends()
+                    .forEach(id -> cluster.type(id, PAGE, "To send read queries to the standbys"));
+            awaitPools(cluster.backends());
+            assertThat(ask(session, "SELECT pg_backend_pid()")).isEqualTo(process);
+
+            cluster.backends()
+                    .forEach(id -> cluster.type(id, PAGE, "all nodes must have been upgraded"));
+            awaitPools(List.of(1));
+            assertThat(ask(session, "SELECT pg_backend_pid()")).isEqualTo(process);
+        }
+        cluster.awaitCluster(1);
+    }
+
+    /// Waits until the Pgpool-II of each host uses exactly these backends.
+    private void awaitPools(List<Integer> expected) {
+        for (int id : cluster.backends()) {
+            Await.until(
+                    "the backends " + expected + " in the Pgpool-II on pg" + (id + 1),
+                    InstalledCluster.STEP,
+                    () -> {
+                        Command shown =
+                                cluster.machine(id)
+                                        .run(
+                                                "psql",
+                                                "-XAtw",
+                                                "host=localhost port=9999 user=app password=secret dbname=postgres connect_timeout=10",
+                                                "-c",
+                                                "SHOW POOL_NODES");
+                        return attachedIn(shown.output()).equals(expected)
+                                ? Optional.empty()
+                                : Optional.of(shown.output() + shown.errors());
+                    });
+        }
+    }
+
+    private static List<Integer> attachedIn(String poolNodes) {
+        List<Integer> ids = new ArrayList<>();
+        poolNodes
+                .lines()
+                .map(line -> line.split("\\|", -1))
+                .filter(columns -> !columns[3].equals("down"))
+                .forEach(columns -> ids.add(Integer.valueOf(columns[0])));
+        return ids;
+    }
+
+    private Connection connect(String address) {
+        String url =
+                "jdbc:postgresql://%s:9999/postgres?targetServerType=primary&sslmode=require"
+                        .formatted(address);
+        return cluster.network()
+                .client()
+                .call(Command.PATIENCE, () -> DriverManager.getConnection(url, "app", "secret"));
+    }
+
+    private static String ask(Connection session, String query) throws SQLException {
+        try (Statement statement = session.createStatement();
+                ResultSet row = statement.executeQuery(query)) {
+            return row.next() ? row.getString(1) : "";
+        }
+    }
+}
