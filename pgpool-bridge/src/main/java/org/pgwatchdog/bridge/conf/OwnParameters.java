@@ -19,6 +19,7 @@ final class OwnParameters {
                             DatabaseCheckSetting.OWN,
                             PeerTlsMode.OWN,
                             VipSection.OWN,
+                            PrimaryAddressSettings.OWN,
                             AwsSection.OWN,
                             BridgeSection.OWN,
                             PrimaryOnlySetting.OWN,

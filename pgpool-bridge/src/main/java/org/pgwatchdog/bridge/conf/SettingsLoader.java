@@ -47,6 +47,7 @@ final class SettingsLoader {
         WatchdogSettings.Auth auth = host.auth();
         BridgeSettings bridge = new BridgeSection(configValues).bridge();
         WatchdogSettings.Vip vip = new VipSection(configValues).vip();
+        PrimaryAddressSettings.judge(configValues, bridge, vip);
         List<NodeAddress> nodes = cluster.nodes();
         if (configValues.isLegacy()) {
             generation.judgeLegacyValues(nodes);

@@ -91,6 +91,11 @@ public record WatchdogSettings(
         return PrimaryOnlySetting.of(values(), bridge());
     }
 
+    /// `primary_ip`, the address of the writable primary; empty if the cluster has none.
+    public Optional<String> primaryIp() {
+        return PrimaryAddressSettings.address(values());
+    }
+
     /// Which peers may connect without TLS.
     public PeerTlsMode peerTls() {
         return PeerTlsMode.of(values());
