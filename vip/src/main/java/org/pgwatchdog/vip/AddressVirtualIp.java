@@ -72,6 +72,11 @@ public final class AddressVirtualIp implements VirtualIp {
     }
 
     @Override
+    public void keepConnections() {
+        kernel.keepConnections();
+    }
+
+    @Override
     public void stopAnnouncing() {
         announcer.stop();
     }
@@ -195,6 +200,7 @@ public final class AddressVirtualIp implements VirtualIp {
             if (ending == KernelLease.Ending.TAKEN_OVER) {
                 local.resetConnections();
             }
+            kernel.dropped();
             return new VipOutcome.Released(
                     removed.isEmpty() ? ip() + " is not on this host" : String.join("; ", removed));
         } catch (IOException e) {

@@ -90,6 +90,11 @@ public final class CommandVirtualIp implements VirtualIp {
     }
 
     @Override
+    public void keepConnections() {
+        kernel.keepConnections();
+    }
+
+    @Override
     public void stopAnnouncing() {
         announcer.stop();
         arping.stop();
@@ -280,6 +285,7 @@ public final class CommandVirtualIp implements VirtualIp {
             if (ending == KernelLease.Ending.TAKEN_OVER) {
                 local.resetConnections();
             }
+            kernel.dropped();
             return new VipOutcome.Released(
                     AddressText.of(settings.address()) + " is not on this host");
         }
@@ -302,6 +308,7 @@ public final class CommandVirtualIp implements VirtualIp {
         if (ending == KernelLease.Ending.TAKEN_OVER) {
             local.resetConnections();
         }
+        kernel.dropped();
         if (!down.succeeded() && !ownsAddress() && !(down instanceof CommandOutcome.Exited)) {
             return failure(settings.ifDown(), down);
         }
@@ -314,6 +321,7 @@ public final class CommandVirtualIp implements VirtualIp {
 
     private LeftOvers clean(TimeBudget budget) {
         if (local.surelyAbsent()) {
+            kernel.dropped();
             return LeftOvers.NONE;
         }
         boolean gone = run(settings.ifDown(), budget).succeeded() && local.surelyAbsent();

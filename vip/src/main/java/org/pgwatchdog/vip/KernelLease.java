@@ -36,12 +36,15 @@ final class KernelLease {
     private boolean complained;
     private long endsNanos;
     private long lengthNanos;
+    private long longestNanos;
+    private boolean keepsConnections;
 
     /// How a lease stood when its address was to be dropped.
     enum Ending {
         /// It was renewed until then, or there was none.
         IN_ORDER,
         /// Three quarters of it had passed since its last renewal, which does not happen before an orderly release.
+        /// Or the address is expected to come back ([#keepConnections]).
         RUN_OUT,
         /// It had been over for so long that another node has the address, if any can: this host was frozen.
         TAKEN_OVER
@@ -56,6 +59,9 @@ final class KernelLease {
         on = true;
         held = List.of();
         lengthNanos = 0;
+        longestNanos = 0;
+        keepsConnections = false;
+        local.stranded().stop();
         renew(lease);
     }
 
@@ -66,6 +72,7 @@ final class KernelLease {
         }
         endsNanos = System.nanoTime() + rest.remaining().toNanos();
         lengthNanos = rest.remaining().toNanos();
+        longestNanos = Math.max(longestNanos, lengthNanos);
         grace = rest.grace();
         limitTo(rest);
     }
@@ -133,10 +140,25 @@ final class KernelLease {
         }
         on = false;
         held = List.of();
+        if (keepsConnections) {
+            return Ending.RUN_OUT;
+        }
         if (lengthNanos == 0 || left >= lengthNanos / 4) {
             return Ending.IN_ORDER;
         }
         return -left > TAKEN_OVER_AFTER.toNanos() ? Ending.TAKEN_OVER : Ending.RUN_OUT;
+    }
+
+    /// See [VirtualIp#keepConnections].
+    synchronized void keepConnections() {
+        keepsConnections = true;
+    }
+
+    /// Deals with the connections that are still open after the address was dropped. A change of the leader takes about as
+    /// long as a lease, and the address may come back after it.
+    synchronized void dropped() {
+        long patience = Math.max(StrandedConnections.PATIENCE_MIN.toNanos(), 2 * longestNanos);
+        local.stranded().watch(Duration.ofNanos(patience));
     }
 
     /// Whether the remaining time is long enough to be cut to one second. The kernel may take two seconds for that, and

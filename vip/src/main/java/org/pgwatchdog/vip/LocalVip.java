@@ -25,10 +25,12 @@ final class LocalVip {
     private final TcpConnections connections = new TcpConnections();
     private final AtomicBoolean complained = new AtomicBoolean();
     private final OwnAddresses ownAddresses;
+    private final StrandedConnections stranded;
 
     LocalVip(InetAddress address) {
         this.address = address;
         this.ownAddresses = new OwnAddresses(this);
+        this.stranded = new StrandedConnections(this);
     }
 
     InetAddress address() {
@@ -90,7 +92,10 @@ final class LocalVip {
         try {
             int count = connections.reset(address);
             if (count > 0) {
-                LOG.info("connections to the virtual IP were reset: count={}", count);
+                LOG.info(
+                        "connections to the virtual IP were reset: count={} address={}",
+                        count,
+                        AddressText.of(address));
             }
         } catch (IOException e) {
             if (complained.compareAndSet(false, true)) {
@@ -135,6 +140,7 @@ final class LocalVip {
         var all = new ArrayList<>(removed);
         try {
             all.addAll(removeEverywhere());
+            stranded.watch(StrandedConnections.PATIENCE_MIN);
             return new LeftOvers(all, List.of());
         } catch (IOException e) {
             return new LeftOvers(
@@ -170,6 +176,11 @@ final class LocalVip {
                 throw withRemedy(e);
             }
         }
+    }
+
+    /// Ends the connections that the address leaves behind on this host.
+    StrandedConnections stranded() {
+        return stranded;
     }
 
     /// Protects the other addresses of the interface.

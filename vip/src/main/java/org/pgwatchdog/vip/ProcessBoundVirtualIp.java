@@ -117,6 +117,14 @@ public final class ProcessBoundVirtualIp implements VirtualIp {
     }
 
     @Override
+    public void keepConnections() {
+        Tunnel now = tunnel;
+        if (now != null) {
+            now.address().keepConnections();
+        }
+    }
+
+    @Override
     public void stopAnnouncing() {
         announcer.stop();
     }

@@ -59,6 +59,10 @@ public interface VirtualIp extends AutoCloseable {
     /// it. Does not block.
     default void stopAnnouncing() {}
 
+    /// Makes the next release leave the connections to the address open, because the address may come back soon. They end
+    /// if another host takes the address, or if it stays away. Does not block.
+    default void keepConnections() {}
+
     /// Whether [#leave] may work: the address is on an interface of this host and outlives this process.
     default boolean mayBeLeft() {
         return false;

@@ -149,6 +149,11 @@ public final class AwsVirtualIp implements VirtualIp {
         local.ifPresent(address -> address.renew(lease));
     }
 
+    @Override
+    public void keepConnections() {
+        local.ifPresent(VirtualIp::keepConnections);
+    }
+
     /// Also ends all changes at AWS: a call that is repeated now could take the address back from the next holder.
     @Override
     public void stopAnnouncing() {

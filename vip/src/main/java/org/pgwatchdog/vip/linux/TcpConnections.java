@@ -79,6 +79,18 @@ public final class TcpConnections {
         }
     }
 
+    /// The two ends of a connection.
+    public record Ends(InetSocketAddress local, InetSocketAddress remote) {}
+
+    /// The open connections with this local address, which need not be on this host any more.
+    public List<Ends> list(InetAddress local) throws IOException {
+        try (NetlinkSocket socket = NetlinkSocket.openForSockets()) {
+            return listWhere(LOCAL_IS, local, socket).stream()
+                    .map(one -> new Ends(one.local(), one.remote()))
+                    .toList();
+        }
+    }
+
     /// Resets the open connections with this local address. The other ends get a reset packet, so the address must
     /// still be on this host.
     ///
