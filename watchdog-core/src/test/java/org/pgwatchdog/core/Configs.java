@@ -174,7 +174,7 @@ public final class Configs {
                 Optional.of(new PeerExtension(1, 0, successor)));
     }
 
-    private static NodeInfo info(
+    public static NodeInfo info(
             int id,
             WatchdogState state,
             int priority,

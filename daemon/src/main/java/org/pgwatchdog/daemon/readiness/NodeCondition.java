@@ -40,7 +40,7 @@ public record NodeCondition(
         String node = "node " + settings.cluster().localId();
         List<HostFinding> found = new ArrayList<>();
         if (settings.cluster().mayLead()) {
-            if (poolDown.getAsBoolean()) {
+            if (poolDown.getAsBoolean() && !settings.cluster().failover().leadsWithoutPool()) {
                 found.add(cannotLead("Pgpool-II does not run on " + node, "start it"));
             }
             String doctor = "run pgwatchdog doctor on its host";

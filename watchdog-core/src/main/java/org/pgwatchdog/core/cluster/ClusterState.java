@@ -410,11 +410,13 @@ public final class ClusterState implements CoreNode {
     public int priority() {
         if (local.isResigning()
                 || local.standsBack(now())
-                || !local.isPoolAlive()
+                || !hasPoolOrNeedsNone()
                 || !local.isOutsideReached()) {
             return LocalNode.PRIORITY_RESIGNING;
         }
-        return local.lacksVip(now()) ? LocalNode.PRIORITY_LAST : config.priority();
+        return local.lacksVip(now()) || waitsForPool()
+                ? LocalNode.PRIORITY_LAST
+                : config.priority();
     }
 
     /// The successor that a leader has named while it hands over: chosen by this node as the leader, or reported by
@@ -451,6 +453,19 @@ public final class ClusterState implements CoreNode {
 
     /// Whether this node may stand for leader at all.
     public boolean mayLead() {
-        return config.mayLead() && local.isPoolAlive() && local.isOutsideReached();
+        return config.mayLead() && hasPoolOrNeedsNone() && local.isOutsideReached();
+    }
+
+    /// Whether this node may lead although its Pgpool-II is down. It then ranks last, and does not assign the virtual IP. A
+    /// built-in watchdog could not take the leadership over in an orderly way, so none may be active.
+    public boolean waitsForPool() {
+        return !local.isPoolAlive()
+                && config.failover().leadsWithoutPool()
+                && lease().isOn()
+                && isAmongPgwatchdogs();
+    }
+
+    private boolean hasPoolOrNeedsNone() {
+        return local.isPoolAlive() || waitsForPool();
     }
 }

@@ -78,9 +78,10 @@ public final class Escalation extends AddressMachine {
         };
     }
 
-    /// Whether quorum and lease permit to raise the VIP.
+    /// Whether quorum and lease permit to raise the VIP, and a Pgpool-II would answer there.
     public boolean mayRaise() {
-        return cluster.rules().mayRaise(cluster.local().quorum(), cluster.lease().permits());
+        return cluster.rules().mayRaise(cluster.local().quorum(), cluster.lease().permits())
+                && !cluster.waitsForPool();
     }
 
     /// Raises the VIP, unless that is wanted already.

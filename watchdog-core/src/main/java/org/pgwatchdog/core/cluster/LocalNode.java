@@ -13,7 +13,7 @@ public final class LocalNode {
     public static final int PRIORITY_RESIGNING = -1;
 
     /// The priority of a node that leads only if no other can: the lowest that may be configured.
-    static final int PRIORITY_LAST = 0;
+    public static final int PRIORITY_LAST = 0;
 
     /// After this many refusals a designated successor no longer insists on its precedence and is ranked by priority
     /// again.

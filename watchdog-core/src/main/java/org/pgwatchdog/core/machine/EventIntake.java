@@ -361,7 +361,9 @@ final class EventIntake {
                             NoticeCode.LOCAL_PGPOOL_DOWN,
                             "the local Pgpool-II is down: "
                                     + detail
-                                    + "; this node cannot be the leader");
+                                    + (cluster.waitsForPool()
+                                            ? "; this node does not assign the virtual IP, and leads only if no other node can"
+                                            : "; this node cannot be the leader"));
             if (cluster.escalation().isKept()) {
                 cluster.escalation().down();
             }

@@ -2,6 +2,7 @@ package org.pgwatchdog.core.machine;
 
 import java.util.Optional;
 import org.pgwatchdog.core.cluster.CoreLimits;
+import org.pgwatchdog.core.cluster.LocalNode;
 import org.pgwatchdog.core.cluster.PendingCommands;
 import org.pgwatchdog.core.cluster.PendingCommands.Ending;
 import org.pgwatchdog.core.cluster.RemoteNode;
@@ -19,6 +20,9 @@ final class LeaderState extends LocalState {
     private final HandOver handOver;
     private final Restart restart;
     private MonotonicTime beaconDue = MonotonicTime.NEVER;
+
+    /// Whether this leader has to raise the VIP when its Pgpool-II is back.
+    private boolean lackedPool;
 
     LeaderState(CommonRules rules) {
         super(rules);
@@ -294,7 +298,34 @@ final class LeaderState extends LocalState {
         if (handOver.isUnderWay()) {
             return handOver.proceed();
         }
+        if (cluster.waitsForPool() && cluster.mayLead()) {
+            return leadWithoutPool();
+        }
+        if (lackedPool && cluster.local().isPoolAlive()) {
+            lackedPool = false;
+            reviewVip();
+        }
         return cluster.mayLead() || cluster.pause().paused() ? Next.stay() : resign(whyNotLead());
+    }
+
+    /// Leads without the VIP until the local Pgpool-II is back, or until a standby has one. A failover is finished first.
+    private Next leadWithoutPool() {
+        lackedPool = true;
+        if (cluster.pause().paused()) {
+            return Next.stay();
+        }
+        boolean relieved =
+                cluster.lease().permits()
+                        && cluster.pendingFailovers().isIdle()
+                        && HandOver.bestSuccessor(cluster)
+                                .filter(id ->
+                                        cluster.remote(id).priority() > LocalNode.PRIORITY_LAST)
+                                .isPresent();
+        if (relieved) {
+            return resign(whyNotLead());
+        }
+        cluster.escalation().down();
+        return Next.stay();
     }
 
     // The end of leadership.

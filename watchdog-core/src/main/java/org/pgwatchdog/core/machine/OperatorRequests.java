@@ -3,6 +3,7 @@ package org.pgwatchdog.core.machine;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.cluster.ClusterState;
+import org.pgwatchdog.core.cluster.LocalNode;
 import org.pgwatchdog.core.cluster.RemoteNode;
 import org.pgwatchdog.core.cluster.TakeoverOrder;
 import org.pgwatchdog.core.effect.Effect;
@@ -59,6 +60,15 @@ final class OperatorRequests {
                     + to.get()
                     + " is not a standby of this leader; standbys: "
                     + cluster.standbys();
+        }
+        NodeId successor = to.orElseGet(this::bestStandby);
+        if (cluster.config().failover().leadsWithoutPool()
+                && cluster.priority() > LocalNode.PRIORITY_LAST
+                && cluster.remote(successor).priority() <= LocalNode.PRIORITY_LAST) {
+            return "node "
+                    + successor
+                    + " could not serve the virtual IP, for example because its Pgpool-II is down;"
+                    + " see pgwatchdog status";
         }
         return null;
     }

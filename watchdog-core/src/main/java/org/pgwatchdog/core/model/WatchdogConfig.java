@@ -148,6 +148,8 @@ public record WatchdogConfig(
     /// @param voteLifetime how long votes are valid, from this node's health check settings; at least 15 s
     /// @param promotesByRecord whether managed replication decides by the cluster record which server is promoted when there
     ///     is no primary (`replication_synchronous`); fencing then resumes no former primary
+    /// @param leadsWithoutPool whether a node whose Pgpool-II is down may lead if no other node can, so that the primary is still
+    ///     fenced and replaced (`primary_ip`); it does not assign the virtual IP
     public record Failover(
             boolean whenQuorumExists,
             boolean requireConsensus,
@@ -155,7 +157,8 @@ public record WatchdogConfig(
             boolean canExecute,
             boolean pgpoolReplicates,
             Duration voteLifetime,
-            boolean promotesByRecord) {
+            boolean promotesByRecord,
+            boolean leadsWithoutPool) {
         /// The native minimum (`FAILOVER_COMMAND_FINISH_TIMEOUT`).
         public static final Duration VOTE_LIFETIME_MIN = Duration.ofSeconds(15);
 
@@ -167,6 +170,26 @@ public record WatchdogConfig(
                 throw new IllegalArgumentException(
                         "vote lifetime " + voteLifetime + " is below 15 s");
             }
+        }
+
+        /// The settings of a cluster whose leader needs a Pgpool-II.
+        public Failover(
+                boolean whenQuorumExists,
+                boolean requireConsensus,
+                boolean allowMultipleRequests,
+                boolean canExecute,
+                boolean pgpoolReplicates,
+                Duration voteLifetime,
+                boolean promotesByRecord) {
+            this(
+                    whenQuorumExists,
+                    requireConsensus,
+                    allowMultipleRequests,
+                    canExecute,
+                    pgpoolReplicates,
+                    voteLifetime,
+                    promotesByRecord,
+                    false);
         }
 
         /// The settings of a cluster without a cluster record.
