@@ -48,6 +48,7 @@ import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.loop.ProcessClock;
 import org.pgwatchdog.daemon.peer.PeerOrders;
 import org.pgwatchdog.daemon.placement.LocalServers;
+import org.pgwatchdog.daemon.primary.AddressOrders;
 import org.pgwatchdog.daemon.reach.ClientProbe;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
@@ -98,7 +99,7 @@ public final class Daemon {
 
     /// An escalation runs the operator's command, three commands for the address, and pings. Its time limit is this
     /// many times `vip_command_timeout`.
-    private static final int ESCALATION_COMMANDS = 4;
+    static final int ESCALATION_COMMANDS = 4;
 
     private final Supplier<MonotonicTime> clock = ProcessClock.ofThisMachine();
     private final NodeHistory nodeHistory;
@@ -125,6 +126,7 @@ public final class Daemon {
     private final RecordMembers records;
     private final NodeBridge bridge;
     private final FencedDatabases databases;
+    private final Optional<PrimaryAddress> primaryAddress;
     private final InterfaceMonitor interfaces;
     private final Watches watches;
     private final FailoverReadiness readiness;
@@ -158,7 +160,8 @@ public final class Daemon {
         this.suspects = new Suspects(this::clusterNow, notices, escalation::warmUp);
         this.localKey = localKeyOf(options);
         this.orders = new KeyOrders(this::peerOrders, localKey);
-        var questions = new ReadinessOrders(orders);
+        var addressOrders = new AddressOrders(orders);
+        var questions = new ReadinessOrders(addressOrders);
         this.records = new RecordMembers(settings, questions);
         var commands = new OperatorCommands();
         ControlHandler controlHandler = new ControlHandler(commands);
@@ -185,6 +188,7 @@ public final class Daemon {
                         this::mayResume);
         bridge.onPrimarySilent(databases::primarySilent);
         bridge.replication().ifPresent(managed -> managed.maintenance().governs(databases));
+        this.primaryAddress = primaryAddressOf(addressOrders);
         this.stack = stackFor(options, controlHandler);
         this.watches =
                 new Watches(
@@ -203,6 +207,18 @@ public final class Daemon {
                         settings.vip().monitoredInterfaces(),
                         vip.local() ? vip.address() : Optional.empty(),
                         this::networkChanged);
+    }
+
+    private Optional<PrimaryAddress> primaryAddressOf(AddressOrders peers) throws StartupFailure {
+        Optional<WatchdogSettings> own = settings.forPrimaryAddress();
+        if (own.isEmpty()) {
+            return Optional.empty();
+        }
+        ManagedReplication managed = bridge.replication().orElseThrow();
+        var node =
+                new PrimaryAddress.Node(
+                        () -> this.settings, clock, databases, managed, peers, notices);
+        return Optional.of(new PrimaryAddress(own.get(), node));
     }
 
     private NodeListeners listenersOf(ControlHandler controlHandler, HeldLease lease) {
@@ -324,7 +340,8 @@ public final class Daemon {
                 new ClientProbe(
                         new DatabaseDriver.Secrets(options.keyFile(), options.pcpPassfile())),
                 vip.method(),
-                escalation);
+                escalation,
+                primaryAddress);
     }
 
     /// The path of the control socket for these settings.
@@ -362,6 +379,9 @@ public final class Daemon {
         // which could own the virtual IP that is removed here.
         nodeHistory.open();
         restart.clear();
+        if (primaryAddress.isPresent()) {
+            primaryAddress.get().open();
+        }
         databases.start(settings.control().stateDirectory());
         stack.start(takeOnOrRemoveVip());
         databases.report();
@@ -387,6 +407,7 @@ public final class Daemon {
         readiness.start();
         orders.start();
         bridge.start();
+        primaryAddress.ifPresent(PrimaryAddress::start);
         localKey.start();
         watches.start();
         escalation.standBy();
@@ -465,7 +486,30 @@ public final class Daemon {
 
     /// Releases the virtual IP when the process ends in any other way (shutdown hook).
     public void releaseNow() {
-        escalation.close(FORCED_RELEASE_TIMEOUT);
+        var _ = releaseAddresses();
+    }
+
+    /// Releases both addresses side by side, because either release may wait for a command or for AWS.
+    ///
+    /// @return whether they are gone
+    private boolean releaseAddresses() {
+        if (primaryAddress.isEmpty()) {
+            return escalation.close(FORCED_RELEASE_TIMEOUT);
+        }
+        var primary = new CompletableFuture<Boolean>();
+        boolean comesBack = restart.isSet();
+        onOwnThread(
+                "end-primary-address",
+                () -> {
+                    try {
+                        primary.complete(
+                                primaryAddress.get().release(comesBack, FORCED_RELEASE_TIMEOUT));
+                    } finally {
+                        primary.complete(false);
+                    }
+                });
+        boolean released = escalation.close(FORCED_RELEASE_TIMEOUT);
+        return primary.join() && released;
     }
 
     private void take(WatchdogSettings next, VipWiring wiring) {
@@ -475,6 +519,7 @@ public final class Daemon {
             escalation.use(guarded(wiring));
         }
         watches.use(next);
+        primaryAddress.ifPresent(PrimaryAddress::reloaded);
         stack.use(next);
     }
 
@@ -604,8 +649,9 @@ public final class Daemon {
             if (stopWanted && !restart.isSet()) {
                 databases.release();
             }
-            boolean released = escalation.close(FORCED_RELEASE_TIMEOUT);
+            boolean released = releaseAddresses();
             CloseAll.run(
+                    () -> primaryAddress.ifPresent(PrimaryAddress::close),
                     readiness::close,
                     watches::close,
                     localKey::close,

@@ -62,7 +62,10 @@ record MonitoredVip(
 
     @Override
     public DriftRules rules() {
-        WatchdogSettings now = settings.get();
+        return rulesOf(settings.get());
+    }
+
+    static DriftRules rulesOf(WatchdogSettings now) {
         return new DriftRules(
                 now.vip().checkInterval(),
                 now.aws().route53().ttl(),

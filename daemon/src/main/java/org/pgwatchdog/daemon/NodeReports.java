@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,7 @@ import org.pgwatchdog.daemon.reach.Suspects;
 import org.pgwatchdog.daemon.status.ClientService;
 import org.pgwatchdog.daemon.status.MetricsFormat;
 import org.pgwatchdog.daemon.status.MetricsText;
+import org.pgwatchdog.daemon.status.PrimaryAddressReport;
 import org.pgwatchdog.daemon.status.PrimaryHistory;
 import org.pgwatchdog.daemon.status.ProcessCounters;
 import org.pgwatchdog.daemon.status.StatusDocument;
@@ -51,7 +53,8 @@ record NodeReports(
         Watches watches,
         ClientProbe clients,
         String vipMethod,
-        EscalationRunner escalation) {
+        EscalationRunner escalation,
+        Optional<PrimaryAddress> primaryAddress) {
     /// Reports that may be in progress; one more fails. More than the control socket and HTTP have connections.
     private static final int REPORTS_MAX = 128;
 
@@ -156,6 +159,8 @@ record NodeReports(
                         watches.drift().monitors(),
                         watches.drift().readiness(),
                         escalation.vip().region());
+        Optional<CompletableFuture<PrimaryAddressReport>> address =
+                primaryAddress.map(PrimaryAddress::report);
         Supplier<ClientService> service = clients.start(settings.get(), cluster, report);
         ReplicationStatus replication =
                 bridge.replication().map(ManagedReplication::status).orElse(ReplicationStatus.NONE);
@@ -178,6 +183,7 @@ record NodeReports(
                 stack::duplicatesOf,
                 Instant.now(),
                 history.notices().problems(),
-                figures.uptime());
+                figures.uptime(),
+                address.map(CompletableFuture::join));
     }
 }

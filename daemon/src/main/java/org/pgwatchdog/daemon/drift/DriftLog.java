@@ -5,12 +5,23 @@ import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.vip.drift.DriftNotice;
 import org.pgwatchdog.vip.drift.Finding;
 
-/// The event code and level of each notice about drift.
-final class DriftLog {
-    private DriftLog() {}
+/// The event code and level of each notice about drift and readiness.
+///
+/// @param subject how events name the monitored address
+record DriftLog(NoticeLog log, String subject) {
+    static final String VIRTUAL_IP = "the virtual IP";
 
-    static void tell(DriftNotice notice, NoticeLog log) {
-        log.tell(codeOf(notice), levelOf(notice), notice.text());
+    void tell(DriftNotice notice) {
+        String prefix = subject.equals(VIRTUAL_IP) ? "" : subject + ": ";
+        log.tell(codeOf(notice), levelOf(notice), prefix + notice.text());
+    }
+
+    void notReady(String problem) {
+        log.tell("VIP_NOT_READY", NoticeLevel.WARN, subject + " is not ready: " + problem);
+    }
+
+    void ready() {
+        log.tell("VIP_READY", NoticeLevel.INFO, subject + " is ready to be assigned");
     }
 
     private static String codeOf(DriftNotice notice) {

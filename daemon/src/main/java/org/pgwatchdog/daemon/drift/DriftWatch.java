@@ -14,7 +14,7 @@ import org.pgwatchdog.vip.VirtualIp;
 /// observe where the address leads, and repair that on the node that holds it. Thread-safe.
 public final class DriftWatch implements AutoCloseable {
     private final MonitoredNode node;
-    private final NoticeLog notices;
+    private final DriftLog notices;
     private final Map<String, Long> repairedBefore = new TreeMap<>();
     private List<MonitorLoop> running = List.of();
     private Readiness readiness;
@@ -22,10 +22,16 @@ public final class DriftWatch implements AutoCloseable {
     private boolean started;
     private boolean closed;
 
+    /// The monitors of the virtual IP.
     public DriftWatch(MonitoredNode node, NoticeLog notices) {
+        this(node, notices, DriftLog.VIRTUAL_IP);
+    }
+
+    /// @param subject how events name the address
+    public DriftWatch(MonitoredNode node, NoticeLog notices, String subject) {
         this.node = node;
-        this.notices = notices;
-        this.readiness = new Readiness(notices, node::ready);
+        this.notices = new DriftLog(notices, subject);
+        this.readiness = new Readiness(this.notices, node::ready);
     }
 
     /// Starts the monitors; returns at once.

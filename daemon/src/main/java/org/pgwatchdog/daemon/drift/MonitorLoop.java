@@ -12,7 +12,6 @@ import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.daemon.status.KnownProblem;
 import org.pgwatchdog.daemon.status.MonitorReport;
-import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.vip.VipOutcome;
 import org.pgwatchdog.vip.drift.DriftJudge;
 import org.pgwatchdog.vip.drift.DriftNotice;
@@ -73,7 +72,7 @@ final class MonitorLoop {
 
     private final VipMonitor monitor;
     private final MonitoredNode node;
-    private final NoticeLog notices;
+    private final DriftLog notices;
     private final Readiness readiness;
     private final DriftJudge judge;
     private final PeriodicWatch watch;
@@ -91,7 +90,7 @@ final class MonitorLoop {
 
     private record Pause(Duration begun, Duration planned) {}
 
-    MonitorLoop(VipMonitor monitor, MonitoredNode node, NoticeLog notices, Readiness readiness) {
+    MonitorLoop(VipMonitor monitor, MonitoredNode node, DriftLog notices, Readiness readiness) {
         this.monitor = monitor;
         this.node = node;
         this.notices = notices;
@@ -242,7 +241,7 @@ final class MonitorLoop {
                     told.addAll(judge.attempted(now(), id, outcome));
                 });
         publish();
-        named(told).forEach(one -> DriftLog.tell(one, notices));
+        named(told).forEach(notices::tell);
     }
 
     /// Whether this node may repair. Asks the core only if there may be something to repair.

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.status.KnownProblem;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.ReadinessReport;
@@ -14,20 +13,23 @@ import org.pgwatchdog.vip.drift.Finding;
 /// Collects the problems that would prevent this node from raising the address, from all monitors. Each new problem is
 /// reported once, and so is the end of all problems. Thread-safe.
 final class Readiness {
-    private static final String CODE = "VIP_NOT_READY";
-
     /// After so many thorough checks in a row with problems, others should lead first. A single one may only show that
     /// this host or AWS was busy.
     private static final int LASTING = 2;
 
-    private final NoticeLog notices;
+    private final DriftLog notices;
     private final Predicate<Boolean> core;
     private final Map<String, ReadinessReport> methods = new TreeMap<>();
     private final Map<String, Integer> checksInVain = new TreeMap<>();
     private boolean lasting;
 
-    /// @param core learns whether this node could raise the address; false if it does not take it
+    /// The readiness of the virtual IP.
     Readiness(NoticeLog notices, Predicate<Boolean> core) {
+        this(new DriftLog(notices, DriftLog.VIRTUAL_IP), core);
+    }
+
+    /// @param core learns whether this node could raise the address; false if it does not take it
+    Readiness(DriftLog notices, Predicate<Boolean> core) {
         this.notices = notices;
         this.core = core;
     }
@@ -39,13 +41,9 @@ final class Readiness {
         List<String> before = all();
         methods.merge(method, fresh(method, found), Readiness::after);
         List<String> now = all();
-        now.stream()
-                .filter(one -> !before.contains(one))
-                .forEach(one ->
-                        notices.tell(
-                                CODE, NoticeLevel.WARN, "the virtual IP is not ready: " + one));
+        now.stream().filter(one -> !before.contains(one)).forEach(notices::notReady);
         if (now.isEmpty() && !before.isEmpty()) {
-            notices.tell("VIP_READY", NoticeLevel.INFO, "the virtual IP is ready to be assigned");
+            notices.ready();
         }
         checksInVain.merge(method, 1, Integer::sum);
         if (found.isEmpty()) {

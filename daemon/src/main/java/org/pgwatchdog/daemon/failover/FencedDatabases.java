@@ -84,6 +84,8 @@ public final class FencedDatabases
 
     private Optional<Path> stateDirectory = Optional.empty();
     private Optional<ServiceGuard> guard = Optional.empty();
+    private volatile Runnable changed = () -> {};
+    private volatile Runnable beforeReport = () -> {};
 
     /// @param servers the servers to fence; none: this class does nothing
     /// @param clock the core's clock
@@ -104,6 +106,15 @@ public final class FencedDatabases
         this.core = core;
         this.died = died;
         this.mayResume = mayResume;
+    }
+
+    /// Sets who is told when [#writePermission] may have changed.
+    ///
+    /// @param listener must not block
+    /// @param before runs before the core learns which servers are primaries, and without a lock that [#writePermission] needs
+    public void onChange(Runnable listener, Runnable before) {
+        changed = listener;
+        beforeReport = before;
     }
 
     /// Begins to fence. Call it before the core starts, and [#report] right after.
@@ -235,6 +246,8 @@ public final class FencedDatabases
     public void report() {
         synchronized (reporting) {
             roles().ifPresent(now -> {
+                beforeReport.run();
+                changed.run();
                 core.accept(now.read(servers));
                 markers.ifPresent(files -> files.store(now.unpermitted().mistaken()));
             });
@@ -349,6 +362,7 @@ public final class FencedDatabases
         until = end;
         apply();
         permitted.countDown();
+        changed.run();
         for (int id : backends) {
             if (primaries.contains(id) && unpermitted.permitted(id)) {
                 Task.run("report-primary", this::report);
@@ -379,6 +393,7 @@ public final class FencedDatabases
         synchronized (this) {
             ending.add(backend);
         }
+        changed.run();
         Task.run(
                 "end-primary",
                 () -> {
@@ -504,6 +519,25 @@ public final class FencedDatabases
                 ? Optional.empty()
                 : Optional.of(
                         primaries.contains(backend) && !ending.contains(backend) && mayAllWrite());
+    }
+
+    /// What fencing says about the server of this host. It is undecided unless there is exactly one.
+    public synchronized WritePermission writePermission() {
+        if (servers.size() == 1 && suspended) {
+            return WritePermission.of(WritePermission.Kind.MAINTENANCE);
+        }
+        if (servers.size() != 1 || fence == null || looked.getCount() > 0) {
+            return WritePermission.of(WritePermission.Kind.UNDECIDED);
+        }
+        if (primaries.isEmpty() || !ending.isEmpty()) {
+            return WritePermission.of(WritePermission.Kind.NO_PRIMARY);
+        }
+        if (until.equals(MonotonicTime.ZERO)) {
+            return WritePermission.of(WritePermission.Kind.UNDECIDED);
+        }
+        return mayAllWrite()
+                ? new WritePermission(WritePermission.Kind.PERMITTED, until)
+                : WritePermission.of(WritePermission.Kind.SUSPENDED);
     }
 
     private boolean mayAllWrite() {

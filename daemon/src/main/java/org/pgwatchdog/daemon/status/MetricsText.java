@@ -69,6 +69,7 @@ public final class MetricsText {
         metrics.counters(figures, takeovers);
         metrics.monitors(status.vip().monitors());
         metrics.readiness(status.vip().readiness());
+        status.primaryAddress().ifPresent(metrics::primaryAddress);
         metrics.repairs(vip);
         metrics.calls(vip.calls());
         metrics.gauge(
@@ -384,6 +385,21 @@ public final class MetricsText {
         }
         gauges("vip_ready", "1 while the method could assign the virtual IP to this node.");
         readiness.forEach(report -> sample(label("method", report.method()), bit(report.ready())));
+    }
+
+    private void primaryAddress(PrimaryAddressReport address) {
+        gauge(
+                "primary_address_held",
+                "1 while this node holds the primary address.",
+                bit(address.held()));
+        gauge(
+                "primary_address_assigned",
+                "1 while this node, or a node that answers it, holds the primary address.",
+                bit(address.holder().isPresent()));
+        gauge(
+                "primary_address_problems",
+                "Number of problems that the monitors of the primary address have found on this node.",
+                (double) address.problemCount());
     }
 
     private void repairs(VipFigures vip) {

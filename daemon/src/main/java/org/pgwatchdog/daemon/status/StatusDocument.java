@@ -35,6 +35,7 @@ import org.pgwatchdog.vip.Region;
 /// @param at the wall clock when `cluster` was taken
 /// @param problems what lasts until somebody corrects a configuration, one line each
 /// @param uptime the time since the daemon has started
+/// @param primaryAddress empty if the cluster has none
 public record StatusDocument(
         String version,
         ClusterSnapshot cluster,
@@ -49,7 +50,8 @@ public record StatusDocument(
         Function<NodeId, List<String>> duplicates,
         Instant at,
         List<String> problems,
-        Duration uptime) {
+        Duration uptime,
+        Optional<PrimaryAddressReport> primaryAddress) {
     public StatusDocument {
         suspicions = List.copyOf(suspicions);
         problems = List.copyOf(problems);
@@ -100,6 +102,7 @@ public record StatusDocument(
                                 .map(this::leaderJson))
                 .put("quorum", quorumJson())
                 .put("vip", vipJson())
+                .putIfPresent("primaryAddress", primaryAddress.map(PrimaryAddressReport::toJson))
                 .put("clients", clients.toJson())
                 .put("zone", vip.reach().zone().map(ReachReport.Zone::toJson))
                 .put("outside", vip.reach().outside().map(ReachReport.Outside::toJson))

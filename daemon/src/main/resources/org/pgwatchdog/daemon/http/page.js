@@ -45,6 +45,20 @@ function problems(s) {
   for (const r of vip.readiness ?? []) {
     for (const p of r.problems) add("bad", ["This node could not assign the virtual IP (", word(r.method), "): ", word(p.cause)], p.remedy, r.since);
   }
+  const direct = s.primaryAddress;
+  if (direct) {
+    if (direct.holder === null) add("bad", ["The primary address is not assigned", direct.problem ? ": " : "", word(direct.problem ?? "")]);
+    else if (direct.problem) add("bad", ["The primary address on this node: ", word(direct.problem)]);
+    for (const n of direct.nodes) {
+      if (n.state !== "unknown" && n.address !== direct.address) add("bad", [`Node ${n.id} has `, n.address ? "another" : "no", " primary address"], "Set the same primary address on all nodes, and restart pgwatchdog there.");
+    }
+    for (const m of direct.monitors) {
+      if (m.state !== "ok") add(m.code >= 100 ? "warn" : "bad", ["Primary address, ", word(m.name), `, ${m.state}: `, word(m.detail)], null, m.since);
+    }
+    for (const r of direct.readiness) {
+      for (const p of r.problems) add("bad", ["This node could not assign the primary address (", word(r.method), "): ", word(p.cause)], p.remedy, r.since);
+    }
+  }
   if (s.zone?.code) add("warn", ["Availability zone ", word(s.zone.name ?? "of this node"), " is ", word(s.zone.state), s.zone.messages.length ? ": " : "", word(s.zone.messages.join("; ")), " ", word(s.zone.error ?? "")], s.zone.remedy, s.zone.since);
   if (s.outside && !s.outside.reached) add("bad", ["This node cannot reach any of its np_targets: ", word(s.outside.detail)], null, s.outside.since);
   for (const b of s.backends) {
@@ -74,6 +88,9 @@ function verdict(s, found) {
     return bad("there is no leader", alive < s.quorum.required ? `${count}, but ${s.quorum.required} are needed to elect a leader.` : `${count}. They are electing a leader.`);
   }
   if (s.quorum.code < 0) return bad(`the leader, node ${leader.id}, has no quorum`, `${count}, but ${s.quorum.required} are needed.`);
+  if (leader.pgpoolUp === false && s.primaryAddress && s.primaryAddress.holder !== null) {
+    return {level: "bad", head: "Clients are served only at the primary address", more: `The virtual IP is not assigned, because Pgpool-II on node ${leader.id}, the leader, is down.`};
+  }
   if (leader.pgpoolUp === false) return bad(`Pgpool-II on node ${leader.id}, the leader, is down`, `${count}.`);
   if (words.length && words.every(n => !n.vipReachable.ok)) return bad("the virtual IP does not respond", `Node ${leader.id} is the leader, but no other node can reach Pgpool-II through the virtual IP.`);
   if (s.clients?.state === "not-served") return {level: "bad", head: "Clients are not served", more: word(s.clients.detail)};
@@ -110,7 +127,7 @@ function showAttention(found) {
 
 function addressCard(s) {
   const vip = s.vip, leader = s.nodes.find(n => n.role === "active");
-  const holder = vip.held ? s.local.id : leader && leader.id !== s.local.id ? leader.id : null;
+  const holder = vip.held ? s.local.id : leader && leader.id !== s.local.id && !(s.primaryAddress && leader.pgpoolUp === false) ? leader.id : null;
   const seen = vip.reachable;
   const lines = [
     el("p", "quiet", "Clients connect to"),
@@ -125,6 +142,11 @@ function addressCard(s) {
   // Of the address on this host there is nothing more to say; route tables and names lead somewhere.
   const ways = (vip.monitors ?? []).filter(m => m.kind !== "address");
   if (ways.length) lines.push(el("ul", "", ...ways.map(wayLine)));
+  const direct = s.primaryAddress;
+  if (direct) {
+    lines.push(el("p", "quiet", "Directly to the primary"), el("strong", "", word(direct.address)),
+      el("p", direct.holder === null ? "bad" : "", direct.holder === null ? "not assigned to any node" : `assigned to node ${direct.holder}`));
+  }
   $("address").replaceChildren(...lines);
 }
 

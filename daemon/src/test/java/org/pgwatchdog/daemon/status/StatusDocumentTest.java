@@ -539,7 +539,8 @@ class StatusDocumentTest {
                 node -> node.value() == 1 ? List.of("192.0.2.14") : List.of(),
                 NOW,
                 List.of("node 0 refuses this node"),
-                Duration.ofSeconds(90));
+                Duration.ofSeconds(90),
+                Optional.empty());
     }
 
     private static JsonObject json(StatusDocument document) {

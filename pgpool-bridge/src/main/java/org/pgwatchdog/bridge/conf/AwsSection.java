@@ -5,6 +5,9 @@ import java.util.List;
 
 /// Defines, reads and checks the parameters of the AWS methods of the virtual IP.
 record AwsSection(ConfigValues configValues) {
+    static final String ALLOCATION_ID = "eipalloc-[0-9a-f]{8,17}";
+    static final String DNS_NAME = "(?=.{1,254}$)([A-Za-z0-9_-]{1,63}\\.)+[A-Za-z0-9-]{1,63}\\.?";
+
     /// The parameters that only pgwatchdog has.
     static final List<Parameter> OWN =
             List.of(
@@ -28,8 +31,7 @@ record AwsSection(ConfigValues configValues) {
                     Parameter.flag("aws_create_missing_route", false),
                     Parameter.flag("aws_delete_route_on_release", false),
                     Parameter.flag("aws_fix_source_dest_check", false),
-                    Parameter.matching(
-                            "aws_eip_allocation_id", "eipalloc-[0-9a-f]{8,17}", "eipalloc-…"),
+                    Parameter.matching("aws_eip_allocation_id", ALLOCATION_ID, "eipalloc-…"),
                     Parameter.shaped("aws_eip_private_ip", Validators::isIpv4, "an IPv4 address"),
                     Parameter.matching(
                             "aws_availability_zone",
@@ -45,10 +47,7 @@ record AwsSection(ConfigValues configValues) {
                     externalId("aws_route53_role_external_id"),
                     Parameter.matching(
                             "aws_route53_zone_id", "Z[0-9A-Z]{5,31}", "the hosted zone's id, Z…"),
-                    Parameter.matching(
-                            "aws_route53_record",
-                            "(?=.{1,254}$)([A-Za-z0-9_-]{1,63}\\.)+[A-Za-z0-9-]{1,63}\\.?",
-                            "a full DNS name"),
+                    Parameter.matching("aws_route53_record", DNS_NAME, "a full DNS name"),
                     Parameter.of(
                             "aws_route53_ttl",
                             new Kind.Time(Duration.ZERO, Duration.ofDays(7), "s", false),

@@ -139,7 +139,8 @@ record ClusterSection(ConfigValues configValues) {
                         bridge.mode() != BridgeSettings.Mode.OFF,
                         bridge.clusteringMode().isReplicatedByPgpool(),
                         VoteLifetime.of(poolConfig),
-                        SynchronousSetting.isInEffect(configValues)),
+                        SynchronousSetting.isInEffect(configValues),
+                        PrimaryAddressSettings.name(configValues).isPresent()),
                 poolConfig,
                 longer(ESCALATION_PATIENCE_MIN, VipSection.raisingTimeout(configValues)),
                 Optional.of(vipLease)

@@ -12,9 +12,22 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings.VipMethod;
 final class PrimaryAddressSettings {
     private static final String NAME = "primary_ip";
     private static final String PLACEHOLDER = "$_IP_$";
+    private static final String EIP = "aws_primary_eip_allocation_id";
+    private static final String EIP_PRIVATE_IP = "aws_primary_eip_private_ip";
+    private static final String RECORD = "aws_primary_route53_record";
+    private static final String RECORD_ADDRESS = "aws_primary_route53_address";
+
+    /// The parameters of which each one gives the cluster a primary address, in the order in which they name it.
+    private static final List<String> NAMES = List.of(NAME, RECORD, EIP);
 
     static final List<Parameter> OWN =
-            List.of(Parameter.shaped(NAME, Validators::isAddress, "an IPv4 or IPv6 address"));
+            List.of(
+                    Parameter.shaped(NAME, Validators::isAddress, "an IPv4 or IPv6 address"),
+                    Parameter.matching(EIP, AwsSection.ALLOCATION_ID, "eipalloc-…"),
+                    Parameter.shaped(EIP_PRIVATE_IP, Validators::isIpv4, "an IPv4 address"),
+                    Parameter.matching(RECORD, AwsSection.DNS_NAME, "a full DNS name"),
+                    Parameter.shaped(
+                            RECORD_ADDRESS, Validators::isAddress, "an IPv4 or IPv6 address"));
 
     private PrimaryAddressSettings() {}
 
@@ -22,27 +35,101 @@ final class PrimaryAddressSettings {
         return values.optional(NAME);
     }
 
+    /// How messages name the primary address; empty if the cluster has none.
+    static Optional<String> name(ConfigValues values) {
+        return key(values).map(values::text);
+    }
+
+    private static Optional<String> key(ConfigValues values) {
+        return NAMES.stream().filter(key -> values.optional(key).isPresent()).findFirst();
+    }
+
+    /// The settings of the virtual IP, with the primary address in its place and without the escalation commands.
+    static Vip vip(ConfigValues values, Vip vip) {
+        Optional<String> address = address(values);
+        boolean ipv6 = address.filter(Validators::isIpv6).isPresent();
+        boolean otherFamily =
+                vip.delegateIp().filter(other -> Validators.isIpv6(other) != ipv6).isPresent();
+        int single = ipv6 ? 128 : 32;
+        return new Vip(
+                vip.methods(),
+                address,
+                vip.interfaceName(),
+                otherFamily || !values.isWritten("vip_prefix_length") ? single : vip.prefixLength(),
+                vip.lease(),
+                vip.commandTimeout(),
+                vip.checkInterval(),
+                vip.commands(),
+                "",
+                "",
+                false,
+                List.of(),
+                vip.boundToProcess(),
+                List.of());
+    }
+
+    /// The settings of the AWS methods, with the Elastic IP and the record of the primary address.
+    static AwsSettings aws(ConfigValues values, AwsSettings aws) {
+        AwsSettings.Route53 dns = aws.route53();
+        return new AwsSettings(
+                aws.region(),
+                aws.ec2Endpoint(),
+                aws.route53Endpoint(),
+                aws.imdsEndpoint(),
+                aws.stsEndpoint(),
+                aws.roleArn(),
+                aws.routeTable(),
+                new AwsSettings.Eip(values.text(EIP), values.text(EIP_PRIVATE_IP)),
+                new AwsSettings.Route53(
+                        dns.zoneId(),
+                        values.text(RECORD),
+                        dns.ttl(),
+                        values.text(RECORD_ADDRESS),
+                        dns.deleteOnRelease(),
+                        dns.compareAndSwap(),
+                        dns.resolver()),
+                aws.availabilityZone(),
+                aws.azCheck(),
+                aws.interruptionCheck(),
+                aws.apiTimeout(),
+                aws.onApiError(),
+                aws.identity());
+    }
+
     /// Checks whether the other settings let the address work.
     static void judge(ConfigValues values, BridgeSettings bridge, Vip vip) {
-        String address = values.text(NAME);
-        if (address.isEmpty()) {
-            return;
-        }
+        key(values)
+                .ifPresent(key -> {
+                    judgeCluster(values, bridge, vip, key);
+                    address(values)
+                            .ifPresent(address -> judgeAddress(values, bridge, vip, address));
+                    vip.methods().forEach(method -> judgeMethod(values, method));
+                    requireMethod(values, vip, EIP, VipMethod.AWS_EIP);
+                    requireMethod(values, vip, RECORD, VipMethod.AWS_ROUTE53);
+                });
+    }
+
+    private static void judgeCluster(
+            ConfigValues values, BridgeSettings bridge, Vip vip, String key) {
         if (!values.flag(ReplicationSettings.MANAGE)) {
-            values.problem(NAME, "requires manage_replication", "'', or manage_replication = on");
+            values.problem(key, "requires manage_replication", "'', or manage_replication = on");
         } else if (!bridge.primaryFencing()) {
             values.problem(
-                    NAME,
+                    key,
                     "requires primary_fencing, because only a fenced primary may have the address",
                     "'', or primary_fencing = on");
         } else if (vip.lease().isZero()) {
             values.problem(
-                    NAME,
+                    key,
                     "does not work with vip_lease = 0, because the address could then be on two hosts",
                     "'', or a lease");
         }
-        judgeAddress(values, bridge, vip, address);
-        vip.methods().forEach(method -> judgeMethod(values, method));
+        if (values.flag("local_pgpool") && values.whole("wd_priority") == 0) {
+            values.problem(
+                    "wd_priority",
+                    "is 0, and with a primary address that is the priority of a node whose Pgpool-II is down",
+                    "1 or more");
+        }
     }
 
     private static void judgeAddress(
@@ -75,22 +162,91 @@ final class PrimaryAddressSettings {
     }
 
     private static void judgeMethod(ConfigValues values, VipMethod method) {
-        if (method.isAws()) {
-            values.problem(
-                    NAME,
-                    "does not work with vip_method " + VipMethods.names(List.of(method)),
-                    "''");
-        } else if (method == VipMethod.COMMAND) {
-            for (String command : List.of("if_up_cmd", "if_down_cmd")) {
-                if (!values.text(command).contains(PLACEHOLDER)) {
-                    values.problem(
-                            command,
-                            "does not contain "
-                                    + PLACEHOLDER
-                                    + ", so it cannot be used for primary_ip",
-                            "a command that takes the address from " + PLACEHOLDER);
+        switch (method) {
+            case COMMAND -> {
+                require(values, method, NAME, "an IPv4 or IPv6 address");
+                requirePlaceholder(values, "if_up_cmd");
+                requirePlaceholder(values, "if_down_cmd");
+            }
+            case ADDRESS -> {
+                require(values, method, NAME, "an IPv4 or IPv6 address");
+                if (values.flag("vip_bound_to_process")) {
+                    refuseIpv6(values, "vip_bound_to_process");
                 }
             }
+            case AWS_ROUTE_TABLE, AWS_SECONDARY_IP -> {
+                require(values, method, NAME, "an IPv4 address");
+                refuseIpv6(values, VipMethods.names(List.of(method)));
+            }
+            case AWS_EIP -> {
+                require(values, method, EIP, "eipalloc-…");
+                refuseSame(values, EIP, "aws_eip_allocation_id", "a second Elastic IP");
+                String valid =
+                        "another private address of this node's interface, because a private address can have only one Elastic IP";
+                require(values, method, EIP_PRIVATE_IP, valid);
+                require(
+                        values,
+                        method,
+                        "aws_eip_private_ip",
+                        "the private address for the Elastic IP of the virtual IP");
+                refuseSame(values, EIP_PRIVATE_IP, "aws_eip_private_ip", valid);
+            }
+            case AWS_ROUTE53 -> {
+                require(values, method, RECORD, "a full DNS name");
+                refuseSame(values, RECORD, "aws_route53_record", "a second name in the same zone");
+                if (!values.isMissing("aws_route53_address")) {
+                    require(
+                            values,
+                            method,
+                            RECORD_ADDRESS,
+                            "an address, because aws_route53_address is set");
+                }
+            }
+        }
+    }
+
+    private static void require(ConfigValues values, VipMethod method, String key, String valid) {
+        if (values.isMissing(key)) {
+            values.problem(
+                    key,
+                    "is not set, but the cluster has a primary address and vip_method has "
+                            + VipMethods.names(List.of(method)),
+                    valid);
+        }
+    }
+
+    private static void requireMethod(ConfigValues values, Vip vip, String key, VipMethod method) {
+        if (values.optional(key).isPresent() && !vip.methods().contains(method)) {
+            values.problem(
+                    key,
+                    "is set, but vip_method does not have " + VipMethods.names(List.of(method)),
+                    "''");
+        }
+    }
+
+    private static void requirePlaceholder(ConfigValues values, String command) {
+        if (!values.text(command).contains(PLACEHOLDER)) {
+            values.problem(
+                    command,
+                    "does not contain " + PLACEHOLDER + ", so it cannot be used for primary_ip",
+                    "a command that takes the address from " + PLACEHOLDER);
+        }
+    }
+
+    private static void refuseIpv6(ConfigValues values, String feature) {
+        if (Validators.isIpv6(values.text(NAME))) {
+            values.problem(
+                    NAME,
+                    "is an IPv6 address, which " + feature + " does not support",
+                    "an IPv4 address");
+        }
+    }
+
+    /// DNS names are compared without regard to case and to a final dot.
+    private static void refuseSame(ConfigValues values, String key, String other, String valid) {
+        String own = values.text(key).replaceFirst("\\.$", "");
+        if (!own.isEmpty() && own.equalsIgnoreCase(values.text(other).replaceFirst("\\.$", ""))) {
+            values.problem(key, "is the same as " + other, valid);
         }
     }
 }

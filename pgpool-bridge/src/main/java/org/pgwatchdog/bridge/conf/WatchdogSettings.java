@@ -96,6 +96,34 @@ public record WatchdogSettings(
         return PrimaryAddressSettings.address(values());
     }
 
+    /// How messages name the primary address: `primary_ip`, or else its Route 53 record or its Elastic IP. Empty if the cluster
+    /// has no primary address.
+    public Optional<String> primaryAddressName() {
+        return PrimaryAddressSettings.name(values());
+    }
+
+    /// These settings with the primary address in place of the virtual IP in [#vip] and [#aws], for the code that assigns and
+    /// checks either address. Empty if the cluster has no primary address.
+    public Optional<WatchdogSettings> forPrimaryAddress() {
+        return primaryAddressName()
+                .map(_ ->
+                        new WatchdogSettings(
+                                cluster,
+                                peers,
+                                auth,
+                                heartbeat,
+                                lifecheck,
+                                PrimaryAddressSettings.vip(values(), vip),
+                                ipc,
+                                local,
+                                bridge,
+                                PrimaryAddressSettings.aws(values(), aws),
+                                partition,
+                                control,
+                                log,
+                                effective));
+    }
+
     /// Which peers may connect without TLS.
     public PeerTlsMode peerTls() {
         return PeerTlsMode.of(values());

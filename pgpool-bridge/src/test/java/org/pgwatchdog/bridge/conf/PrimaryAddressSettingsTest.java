@@ -45,6 +45,8 @@ class PrimaryAddressSettingsTest {
                     backend_hostname1 = '192.0.2.9'      | is the address of a host of the cluster
                     hostname2 = '192.0.2.9'              | is the address of a host of the cluster
                     if_up_cmd = '/usr/local/bin/vip up'  | cannot be used for primary_ip
+                    wd_priority = 0                      | a node whose Pgpool-II is down
+                    aws_primary_route53_record = 'a.b'   | vip_method does not have 'aws_route53'
                     """)
     void settingsThatDoNotGoWithItAreRefused(String line, String problem) throws IOException {
         assertThat(ConfFiles.problems(directory, ON + line + "\n"))
@@ -62,6 +64,58 @@ class PrimaryAddressSettingsTest {
     })
     void unusableAddressIsRefused(String address, String problem) throws IOException {
         assertThat(ConfFiles.problems(directory, CLUSTER + "primary_ip = '" + address + "'\n"))
+                .singleElement()
+                .asString()
+                .contains(problem);
+    }
+
+    @Test
+    void addressHasItsOwnPrefixAndNoEscalationCommands() throws IOException {
+        String lines = "vip_prefix_length = 24\nwd_escalation_command = 'true'\n";
+        WatchdogSettings.Vip same =
+                ConfFiles.loaded(directory, ON + lines).forPrimaryAddress().orElseThrow().vip();
+        WatchdogSettings.Vip other =
+                ConfFiles.loaded(directory, CLUSTER + lines + "primary_ip = 'fd00::9'\n")
+                        .forPrimaryAddress()
+                        .orElseThrow()
+                        .vip();
+
+        assertThat(same.delegateIp()).contains("192.0.2.9");
+        assertThat(same.escalationCommand()).isEmpty();
+        assertThat(same.prefixLength()).isEqualTo(24);
+        assertThat(other.prefixLength()).isEqualTo(128);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+                    aws_primary_eip_allocation_id = ''                    | vip_method has 'aws_eip'
+                    aws_primary_eip_allocation_id = 'eipalloc-0a12345678' | is the same as aws_eip_allocation_id
+                    aws_primary_eip_private_ip = ''                       | can have only one Elastic IP
+                    aws_primary_eip_private_ip = '10.0.1.11'              | is the same as aws_eip_private_ip
+                    aws_eip_private_ip = ''                               | the Elastic IP of the virtual IP
+                    aws_primary_route53_record = 'DB.example.internal.'   | is the same as aws_route53_record
+                    aws_route53_address = '203.0.113.1'                   | because aws_route53_address is set
+                    """)
+    void addressesMustNotShareAResourceAtAws(String line, String problem) throws IOException {
+        String aws =
+                """
+                vip_method = 'aws_eip,aws_route53'
+                aws_eip_allocation_id = 'eipalloc-0a12345678'
+                aws_eip_private_ip = '10.0.1.11'
+                aws_primary_eip_allocation_id = 'eipalloc-0b12345678'
+                aws_primary_eip_private_ip = '10.0.1.21'
+                aws_route53_zone_id = 'Z0123456789'
+                aws_route53_record = 'db.example.internal'
+                aws_primary_route53_record = 'primary.example.internal'
+                """;
+
+        assertThat(ConfFiles.loaded(directory, CLUSTER + aws).primaryAddressName())
+                .contains("primary.example.internal");
+        assertThat(ConfFiles.problems(directory, CLUSTER + aws + line + "\n"))
                 .singleElement()
                 .asString()
                 .contains(problem);

@@ -1,0 +1,8 @@
+package org.pgwatchdog.daemon.primary;
+
+import org.pgwatchdog.core.model.NodeId;
+
+/// What one node says about the primary address.
+///
+/// @param address the primary address in the node's configuration; empty if it has none, or does not answer
+public record NodeAnswer(NodeId node, AddressState state, String address) {}
