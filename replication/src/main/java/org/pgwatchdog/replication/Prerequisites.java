@@ -122,6 +122,11 @@ public final class Prerequisites {
                 .toList();
     }
 
+    /// The value of `listen_addresses` that is in effect.
+    public String listenAddresses() {
+        return setting("listen_addresses");
+    }
+
     /// Whether the server has no user databases, and no tables in the database `postgres`.
     public boolean isUnused() throws IOException {
         return isTrue(

@@ -129,6 +129,10 @@ final class IamPolicyCommand implements Callable<Integer> {
                                 ? InstanceAccount.network(aws.imdsEndpoint(), LIMIT)
                                 : InstanceAccount.Network.UNKNOWN);
         List<PolicyStatement> statements = statements(policy);
+        Optional<WatchdogSettings> primary = settings.forPrimaryAddress();
+        if (primary.isPresent()) {
+            statements.addAll(ofPrimaryAddress(primary.get(), policy, statements));
+        }
         if (!ofRole && !ofRoute53Role) {
             statements.addAll(WitnessPolicy.of(settings, policy.own().region()));
             ofKey.ifPresent(statements::add);
@@ -141,6 +145,37 @@ final class IamPolicyCommand implements Callable<Integer> {
         out.println(document(statements));
         out.flush();
         return 0;
+    }
+
+    /// The statements that the primary address needs in addition to those of the virtual IP.
+    private List<PolicyStatement> ofPrimaryAddress(
+            WatchdogSettings primary, LeastPolicy first, List<PolicyStatement> present)
+            throws BadConfiguration {
+        var policy =
+                new LeastPolicy(
+                        AwsWiring.settingsOf(primary.vip(), primary.aws(), address(primary)),
+                        first.zoneCheck(),
+                        first.roleArn(),
+                        first.route53RoleArn(),
+                        first.own(),
+                        first.network());
+        return selected(policy).stream()
+                .filter(one -> !present.contains(one))
+                .map(one ->
+                        new PolicyStatement(
+                                one.sid() + "OfPrimaryAddress",
+                                one.actions(),
+                                one.resources(),
+                                one.conditions()))
+                .toList();
+    }
+
+    /// The statements of the nodes, or of the role that an option names.
+    private List<PolicyStatement> selected(LeastPolicy policy) {
+        if (ofRole) {
+            return policy.ofRole();
+        }
+        return ofRoute53Role ? policy.ofRoute53Role() : policy.ofNode();
     }
 
     private Optional<PolicyStatement> ofWitnessKey(WatchdogSettings settings)
@@ -168,11 +203,8 @@ final class IamPolicyCommand implements Callable<Integer> {
                 "--of-route53-role",
                 policy.route53RoleArn(),
                 "aws_route53_role_arn");
-        if (ofRole) {
-            return new ArrayList<>(policy.ofRole());
-        }
-        if (ofRoute53Role) {
-            return new ArrayList<>(policy.ofRoute53Role());
+        if (ofRole || ofRoute53Role) {
+            return new ArrayList<>(selected(policy));
         }
         if (!policy.ofRole().isEmpty()) {
             comment(

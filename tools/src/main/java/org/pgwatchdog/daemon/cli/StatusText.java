@@ -90,6 +90,9 @@ final class StatusText {
         }
         virtualIp();
         clients();
+        if (status.primaryAddress() instanceof Status.PrimaryAddress address) {
+            primaryAddress(address);
+        }
         for (String problem : status.problems()) {
             line("problem", HistoryEntry.plain(problem), Tone.BAD);
         }
@@ -172,8 +175,29 @@ final class StatusText {
         if (vip.region() != null) {
             line("region", vip.region() + ", from " + orDash(vip.regionFrom()));
         }
-        vip.monitors().forEach(this::monitor);
-        for (Status.Readiness report : vip.readiness()) {
+        monitors(vip.monitors(), vip.readiness());
+    }
+
+    private void primaryAddress(Status.PrimaryAddress address) {
+        String name = "address " + address.address() + "  ";
+        String how = " (" + address.method() + ")";
+        if (address.holder() == null) {
+            line("primary", name + "NOT assigned" + how + ": " + address.whyUnassigned(), Tone.BAD);
+        } else if (address.held()) {
+            line("primary", name + "held here" + how, Tone.GOOD);
+        } else {
+            line("primary", name + "on node " + address.holder() + how);
+        }
+        if (address.holder() != null && address.problem() != null) {
+            more("on this node: " + address.problem(), Tone.BAD);
+        }
+        address.disagreements().forEach(one -> more("DIFFERS: " + one, Tone.BAD));
+        monitors(address.monitors(), address.readiness());
+    }
+
+    private void monitors(List<Status.Monitor> monitors, List<Status.Readiness> readiness) {
+        monitors.forEach(this::monitor);
+        for (Status.Readiness report : readiness) {
             for (Problem problem : report.problems()) {
                 line(
                         "not ready",

@@ -19,6 +19,7 @@ public record Status(
         @Nullable Leader leader,
         Quorum quorum,
         Vip vip,
+        @Nullable PrimaryAddress primaryAddress,
         @Nullable Clients clients,
         @Nullable Zone zone,
         @Nullable Outside outside,
@@ -140,6 +141,50 @@ public record Status(
             return Problem.of(disagreement, disagreementRemedy);
         }
     }
+
+    /// The address on the host of the writable primary.
+    ///
+    /// @param holder the node that has it; null if no node that answers has it
+    /// @param problem why the answering node does not have it although it should, or the reverse
+    public record PrimaryAddress(
+            String address,
+            String method,
+            boolean held,
+            @Nullable Integer holder,
+            @Nullable String problem,
+            List<AddressNode> nodes,
+            List<Monitor> monitors,
+            List<Readiness> readiness) {
+        /// Why there is no holder, as far as the answering node knows.
+        public String whyUnassigned() {
+            if (problem != null) {
+                return problem;
+            }
+            return nodes.stream()
+                    .filter(node -> List.of("waiting", "assigning").contains(node.state()))
+                    .map(node ->
+                            "node " + node.id() + " has the primary, and is still " + node.state())
+                    .findFirst()
+                    .orElse("no node that answers has a primary that may accept writes");
+        }
+
+        /// One sentence for each node that has another primary address, or none.
+        public List<String> disagreements() {
+            return nodes.stream()
+                    .filter(node ->
+                            !node.state().equals("unknown") && !address.equals(node.address()))
+                    .map(node ->
+                            "node "
+                                    + node.id()
+                                    + (node.address() == null
+                                            ? " has no primary address"
+                                            : " has the primary address " + node.address()))
+                    .toList();
+        }
+    }
+
+    /// What one node says about the primary address.
+    public record AddressNode(int id, String state, @Nullable String address) {}
 
     /// Whether a node reaches pgpool through the virtual IP.
     public record Reach(

@@ -1,9 +1,11 @@
 package org.pgwatchdog.daemon.doctor;
 
+import java.net.InetAddress;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.VipMethod;
 import org.pgwatchdog.core.model.NodeAddress;
@@ -51,9 +53,20 @@ public record Doctor(
                             _ -> CheckFinding.skipped("vip_method has no AWS method").alone()));
             return CheckRun.of(checks, time);
         }
-        try (AwsChecks aws = new AwsChecks(awsSubject(), time, fix)) {
+        WatchdogSettings settings = subject.settings();
+        try (AwsChecks aws =
+                new AwsChecks(awsSubject(settings, subject.vip().address()), time, fix)) {
             checks.addAll(aws.all());
-            return CheckRun.of(checks, time);
+            Optional<WatchdogSettings> primary = settings.forPrimaryAddress();
+            if (primary.isEmpty()) {
+                return CheckRun.of(checks, time);
+            }
+            AwsSubject second =
+                    awsSubject(primary.get(), settings.primaryIp().map(InetAddress::ofLiteral));
+            try (AwsChecks ofPrimary = new AwsChecks(second, time, false)) {
+                checks.addAll(ofPrimary.ofPrimaryAddress());
+                return CheckRun.of(checks, time);
+            }
         }
     }
 
@@ -61,10 +74,9 @@ public record Doctor(
         return subject.settings().vip().methods().stream().anyMatch(VipMethod::isAws);
     }
 
-    private AwsSubject awsSubject() {
-        WatchdogSettings settings = subject.settings();
+    private AwsSubject awsSubject(WatchdogSettings settings, Optional<InetAddress> address) {
         return new AwsSubject(
-                AwsWiring.settingsOf(settings.vip(), settings.aws(), subject.vip().address()),
+                AwsWiring.settingsOf(settings.vip(), settings.aws(), address),
                 settings.aws(),
                 settings.vip().prefixLength(),
                 settings.cluster().nodes().stream().map(NodeAddress::host).toList(),

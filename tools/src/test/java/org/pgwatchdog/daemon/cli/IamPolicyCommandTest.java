@@ -195,6 +195,37 @@ class IamPolicyCommandTest {
     }
 
     @Test
+    void primaryAddressAddsItsElasticIpAndItsRecord() throws IOException {
+        String lines =
+                """
+                wd_authkey = 'key'
+                manage_replication = on
+                backend_hostname0 = 'a'
+                backend_port0 = 5432
+                vip_method = 'aws_eip,aws_route53'
+                aws_eip_allocation_id = 'eipalloc-0a12345678'
+                aws_eip_private_ip = '10.0.1.11'
+                aws_primary_eip_allocation_id = 'eipalloc-0b12345678'
+                aws_primary_eip_private_ip = '10.0.1.21'
+                aws_route53_zone_id = 'Z0123456789'
+                aws_route53_record = 'db.example.internal'
+                aws_primary_route53_record = 'primary.example.internal'
+                """;
+
+        StandInCommands.Result result = run(conf(lines), HERE);
+
+        assertThat(result.out())
+                .as(result.err())
+                .contains(
+                        "eipalloc-0a12345678",
+                        "eipalloc-0b12345678",
+                        "\"db.example.internal",
+                        "\"primary.example.internal");
+        assertThat(result.out().lines().filter(line -> line.contains("\"Sid\"")))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void withoutAnAwsMethodThereIsNothingToAllow() throws IOException {
         StandInCommands.Result none = run(conf(""), List.of());
         assertThat(none.code()).isEqualTo(2);

@@ -3,6 +3,7 @@ package org.pgwatchdog.daemon.doctor.aws;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.pgwatchdog.daemon.doctor.check.Check;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
@@ -15,6 +16,17 @@ import org.pgwatchdog.vip.aws.RouteTables;
 
 /// The checks for the configured AWS methods. Owns their connections.
 public final class AwsChecks implements AutoCloseable {
+    /// The checks whose result depends on the address, and not only on the host.
+    private static final Set<String> OF_ADDRESS =
+            Set.of(
+                    "aws-vip-range",
+                    "aws-route-tables",
+                    "aws-coverage",
+                    "aws-secondary-range",
+                    "aws-eip",
+                    "aws-dns",
+                    "aws-rights");
+
     private final AwsCheckContext scene;
     private final boolean fix;
     private final TimeBudget time;
@@ -94,6 +106,14 @@ public final class AwsChecks implements AutoCloseable {
                         unless(ec2, zone::look)));
         return checks.stream()
                 .map(check -> check.id().equals("aws-endpoint") ? check : patient(check))
+                .toList();
+    }
+
+    /// The checks that are repeated for the primary address, with the prefix `primary-` in their ids.
+    public List<Check> ofPrimaryAddress() {
+        return all().stream()
+                .filter(check -> OF_ADDRESS.contains(check.id()))
+                .map(check -> new Check("primary-" + check.id(), check.notNeeded(), check.body()))
                 .toList();
     }
 

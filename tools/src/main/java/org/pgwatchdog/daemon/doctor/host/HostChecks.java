@@ -78,7 +78,21 @@ public final class HostChecks {
                                 present ? "bridge_mode is not 'relay'" : WITNESS,
                                 "hooks",
                                 _ -> pool.hooks()));
-        return Stream.concat(host.stream(), databases(settings, network, daemon).stream()).toList();
+        return Stream.of(
+                        host,
+                        databases(settings, network, daemon),
+                        primaryAddress(settings, daemon))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private static List<Check> primaryAddress(WatchdogSettings settings, DaemonView daemon) {
+        return settings.primaryAddressName().isEmpty()
+                ? List.of()
+                : List.of(
+                        Check.of(
+                                "primary-address",
+                                _ -> new PrimaryAddressCheck(settings, daemon).look()));
     }
 
     /// @param known the status of the running daemon, which knows who refuses it

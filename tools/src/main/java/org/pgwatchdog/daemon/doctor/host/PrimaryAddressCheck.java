@@ -1,0 +1,129 @@
+package org.pgwatchdog.daemon.doctor.host;
+
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.pgwatchdog.bridge.conf.BridgeSettings;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.daemon.client.Status;
+import org.pgwatchdog.daemon.doctor.check.CheckFinding;
+import org.pgwatchdog.daemon.failover.ReplicationWiring;
+import org.pgwatchdog.daemon.wiring.UserFiles;
+import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.Prerequisites;
+
+/// `primary-address`: all nodes have the same primary address, a node has assigned it, and the PostgreSQL server of this host
+/// would accept connections there.
+record PrimaryAddressCheck(WatchdogSettings settings, DaemonView daemon) {
+    /// How long the local PostgreSQL may take to show a setting. The check `replication` reports a server that does not answer.
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    List<CheckFinding> look() {
+        String address = settings.primaryAddressName().orElseThrow();
+        List<CheckFinding> findings = new ArrayList<>();
+        Map<Integer, LocalServer> servers = ReplicationWiring.serversOf(settings);
+        if (servers.size() > 1) {
+            findings.add(
+                    fail(
+                            "this host has several backends, so it never gets the primary address",
+                            "run each backend on a host of its own"));
+        }
+        if (hasSeveralPorts()) {
+            findings.add(
+                    warn(
+                            "the backends use different ports, so the port at the primary address changes in a failover",
+                            "use the same port for all PostgreSQL servers"));
+        }
+        settings.primaryIp()
+                .flatMap(ip ->
+                        Task.start("doctor-listen", () -> listenAddresses(servers))
+                                .await(PATIENCE)
+                                .flatMap(listed -> listed)
+                                .flatMap(listed -> listening(ip, listed)))
+                .ifPresent(findings::add);
+        Optional<Status> status = daemon.status();
+        status.ifPresent(known -> findings.addAll(ofCluster(address, known)));
+        return okIfNone(
+                findings,
+                status.map(Status::primaryAddress)
+                        .map(known -> address + " is on node " + known.holder())
+                        .orElse("this host is ready for " + address));
+    }
+
+    private boolean hasSeveralPorts() {
+        return settings.bridge().backends().stream()
+                        .filter(BridgeSettings.Backend::isUsed)
+                        .map(BridgeSettings.Backend::port)
+                        .distinct()
+                        .count()
+                > 1;
+    }
+
+    private Optional<String> listenAddresses(Map<Integer, LocalServer> servers) {
+        if (servers.size() != 1) {
+            return Optional.empty();
+        }
+        Map.Entry<Integer, LocalServer> server = servers.entrySet().iterator().next();
+        var plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
+        try {
+            return Optional.of(
+                    new Prerequisites(plan, server.getKey(), server.getValue()).listenAddresses());
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// PostgreSQL binds its sockets when it starts, and the address is not on the host then. Only a wildcard covers it.
+    static Optional<CheckFinding> listening(String ip, String listenAddresses) {
+        String wildcard = ip.contains(":") ? "::" : "0.0.0.0";
+        boolean covered =
+                Stream.of(listenAddresses.split(",", -1))
+                        .map(String::strip)
+                        .anyMatch(one -> one.equals("*") || one.equals(wildcard));
+        return covered
+                ? Optional.empty()
+                : Optional.of(
+                        fail(
+                                "PostgreSQL has listen_addresses = '"
+                                        + listenAddresses
+                                        + "', so it would refuse connections to "
+                                        + ip,
+                                "set listen_addresses = '*' on all hosts, and run pgwatchdog database restart"));
+    }
+
+    /// @param address the primary address in the configuration files
+    static List<CheckFinding> ofCluster(String address, Status status) {
+        Status.PrimaryAddress known = status.primaryAddress();
+        if (known == null || !known.address().equals(address)) {
+            return warn(
+                            "the configuration files have the primary address "
+                                    + address
+                                    + ", but the running daemon does not use it",
+                            "restart pgwatchdog")
+                    .alone();
+        }
+        List<CheckFinding> findings = new ArrayList<>();
+        known.disagreements()
+                .forEach(one ->
+                        findings.add(
+                                warn(
+                                        one,
+                                        "set the same primary address on that node, and restart its pgwatchdog")));
+        if (known.holder() == null) {
+            findings.add(
+                    fail(
+                            address + " is not assigned: " + known.whyUnassigned(),
+                            "run pgwatchdog status and pgwatchdog events on the primary's host"));
+        }
+        return findings;
+    }
+}
