@@ -9,6 +9,8 @@ public final class Safety {
     public static final String ROWS = "SAFETY: no acknowledged row is lost";
     public static final String ONE_PRIMARY = "SAFETY: at most one primary accepts writes";
     public static final String ONE_HOLDER = "SAFETY: at most one host has the virtual IP";
+    public static final String ONE_PRIMARY_ADDRESS =
+            "SAFETY: at most one host has the primary address";
     public static final String DAEMON_RUNS =
             "SAFETY: a daemon exits only when the test asks for it";
 

@@ -1,0 +1,335 @@
+package org.pgwatchdog.itest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.Command;
+import org.pgwatchdog.itest.net.LocalHttp;
+import org.pgwatchdog.itest.net.Netns;
+import org.pgwatchdog.itest.net.Safety;
+import org.pgwatchdog.itest.systemd.ManualPage;
+
+/// `docs/primary-address.md`: the address is added to the README's cluster, and follows its primary through each kind of
+/// change.
+@RequiresSystemd
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@ExtendWith(Steps.class)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Turn(databases = true, minutes = 3)
+class PrimaryAddressIT {
+    private static final String PAGE = "primary-address.md";
+    private static final String ADDRESS = "10.77.0.99";
+
+    /// Generous for a busy machine. Without a reset, the client would wait for hours.
+    private static final Duration PROMPTLY = Duration.ofSeconds(20);
+
+    private InstalledCluster cluster;
+    private PrimaryAddressWatch watch;
+
+    @BeforeAll
+    void createCluster() throws IOException {
+        cluster = new InstalledCluster(3);
+        cluster.createAsInTheReadme();
+        cluster.sql(0, RowWriter.SCHEMA);
+        watch = new PrimaryAddressWatch(cluster.network(), ADDRESS);
+        var page = new ManualPage(PAGE);
+        String client = cluster.network().client().address() + "/32";
+        for (int id : cluster.backends()) {
+            cluster.type(
+                    id,
+                    page.blockAfter("Add a rule for their network")
+                            .replace("192.0.2.0/24", client));
+            cluster.type(
+                    id,
+                    page.blockAfter("Then run these commands on each host")
+                            .replace("192.0.2.9", ADDRESS));
+        }
+        cluster.awaitCluster(cluster.primary());
+    }
+
+    @AfterEach
+    void addressWasNeverOnTwoHosts() {
+        assertThat(watch.violations()).as(Safety.ONE_PRIMARY_ADDRESS).isEmpty();
+    }
+
+    @AfterAll
+    void removeCluster() {
+        if (watch != null) {
+            watch.close();
+        }
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
+    @Test
+    @Order(1)
+    void addressLeadsToThePrimaryAndIsShown() {
+        int primary = cluster.primary();
+        int standby = othersThan(primary).getFirst();
+
+        awaitAddressAt(primary);
+
+        assertThat(cluster.sh(standby, "pgwatchdog status"))
+                .contains("address " + ADDRESS + "  on node " + primary);
+        assertThat(metrics(primary)).contains("pgwatchdog_primary_address_held 1\n");
+        assertThat(metrics(standby)).contains("pgwatchdog_primary_address_held 0\n");
+        assertThat(cluster.doctor(standby))
+                .containsPattern("(?i)primary-address +ok +" + ADDRESS + " is on node " + primary);
+    }
+
+    @Test
+    @Order(2)
+    void newLeaderMaintenanceModeAndRestartEndNoSession() throws SQLException {
+        int primary = cluster.primary();
+        awaitAddressAt(primary);
+        try (Connection session = connect(ADDRESS, 5432)) {
+            String server = DirectClients.who(session);
+            int first = leader();
+            int next =
+                    othersThan(primary).stream()
+                            .filter(id -> id != first)
+                            .findFirst()
+                            .orElseThrow();
+            cluster.type(first, "pgwatchdog switchover --to " + next);
+            assertThat(DirectClients.who(session)).isEqualTo(server);
+
+            cluster.type(0, "pgwatchdog maintenance on");
+            Await.during(
+                    "the address in maintenance mode",
+                    Duration.ofSeconds(4),
+                    () -> problemUnless(watch.holders(), List.of(primary)));
+            cluster.type(0, "pgwatchdog maintenance off");
+            assertThat(DirectClients.who(session)).isEqualTo(server);
+
+            cluster.type(primary, "systemctl restart pgwatchdog");
+            assertThat(DirectClients.who(session)).isEqualTo(server);
+
+            int lost = leader();
+            cluster.network().isolate(lost);
+            cluster.await(
+                    "another leader",
+                    () ->
+                            Optional.of("none yet")
+                                    .filter(_ ->
+                                            othersThan(lost).stream()
+                                                    .noneMatch(
+                                                            cluster.network().holders()
+                                                                    ::contains)));
+            assertThat(DirectClients.who(session)).isEqualTo(server);
+            cluster.network().heal();
+        }
+        cluster.awaitCluster(primary);
+    }
+
+    @Test
+    @Order(3)
+    void addressFollowsASwitchover() {
+        int old = cluster.primary();
+        CompletableFuture<String> waiting = waitingClient(ADDRESS, 5432);
+
+        cluster.type(old, "pgwatchdog database switchover");
+
+        awaitAddressAtSuccessorOf(old);
+        assertThat(waiting).succeedsWithin(PROMPTLY);
+        assertThat(cluster.sh(old, "pgwatchdog explain --primary"))
+                .contains("PRIMARY_IP_RELEASED", "PRIMARY_IP_ASSIGNED");
+        cluster.awaitCluster(cluster.primary());
+    }
+
+    @Test
+    @Order(4)
+    void clientsOfASeparatedHostGetAnErrorAtBothAddresses() {
+        int old = cluster.primary();
+        if (leader() != old) {
+            cluster.type(leader(), "pgwatchdog switchover --to " + old);
+        }
+        CompletableFuture<String> direct = waitingClient(ADDRESS, 5432);
+        CompletableFuture<String> pooled = waitingClient(cluster.network().vip(), 9999);
+        observeWithout(old);
+
+        Set<Netns> others =
+                othersThan(old).stream().map(cluster.network()::host).collect(Collectors.toSet());
+        cluster.network().cut(Set.of(cluster.network().host(old)), others);
+
+        awaitAddressAtSuccessorOf(old);
+        assertThat(direct).succeedsWithin(PROMPTLY);
+        assertThat(pooled).succeedsWithin(PROMPTLY);
+        Await.until(
+                "the end of the sessions on the separated host",
+                PROMPTLY,
+                () ->
+                        problemUnless(
+                                cluster.sh(
+                                        old,
+                                        "ss -Htn state established '( src %s or src %s )'"
+                                                .formatted(ADDRESS, cluster.network().vip())),
+                                ""));
+        cluster.network().heal();
+        cluster.awaitCluster(cluster.primary());
+    }
+
+    @Test
+    @Order(5)
+    void failoverNeedsNoPgpoolAndNoHelpFromAFrozenDaemon() {
+        int old = cluster.primary();
+        cluster.backends().forEach(id -> cluster.sh(id, "systemctl stop pgpool2"));
+        cluster.await("no virtual IP", () -> problemUnless(cluster.network().holders(), Set.of()));
+        awaitAddressAt(old);
+        cluster.awaitStatus(status -> status.contains("Failover: ready"));
+        observeWithout(old);
+
+        // The watchdog of systemd kills the daemon some seconds later.
+        cluster.machine(old).expectDaemonExit();
+        Optional<Long> daemon = cluster.machine(old).mainPid("pgwatchdog");
+        signalDaemon(old, "STOP");
+        Await.untilTrue("the removal", PROMPTLY, () -> watch.holders().isEmpty());
+        assertThat(cluster.machine(old).mainPid("pgwatchdog"))
+                .as("the frozen daemon")
+                .isEqualTo(daemon);
+        cluster.sh(old, "kill -KILL $(head -n 1 /var/lib/postgresql/*/main/postmaster.pid)");
+
+        awaitAddressAtSuccessorOf(old);
+        assertThat(cluster.network().holders()).isEmpty();
+        cluster.awaitCluster(cluster.primary());
+        cluster.sh(old, "systemctl start pgpool2");
+        cluster.await(
+                "the virtual IP beside Pgpool-II",
+                () -> problemUnless(cluster.network().holders(), Set.of(old)));
+        awaitServerAt(cluster.network().vip(), 9999, cluster.primary());
+    }
+
+    @Test
+    @Order(6)
+    void addressOfAKilledDaemonIsRemovedAndReturns() {
+        int primary = cluster.primary();
+        awaitAddressAt(primary);
+        cluster.machine(primary).expectDaemonExit();
+
+        signalDaemon(primary, "KILL");
+
+        Await.untilTrue("the removal", PROMPTLY, () -> !watch.holders().contains(primary));
+        awaitAddressAt(soleHolder("the primary address", watch::holders));
+    }
+
+    private void signalDaemon(int id, String signal) {
+        cluster.sh(id, "systemctl kill --kill-who=main --signal=" + signal + " pgwatchdog");
+    }
+
+    private int leader() {
+        return soleHolder("the virtual IP", () -> List.copyOf(cluster.network().holders()));
+    }
+
+    private int soleHolder(String address, Supplier<List<Integer>> holders) {
+        var found = new AtomicReference<List<Integer>>(List.of());
+        cluster.await(
+                "one host with " + address,
+                () -> problemUnless(found.updateAndGet(_ -> holders.get()).size(), 1));
+        return found.get().getFirst();
+    }
+
+    private List<Integer> othersThan(int id) {
+        return cluster.backends().stream().filter(other -> other != id).toList();
+    }
+
+    private void observeWithout(int id) {
+        cluster.expect(cluster.backends(), othersThan(id).getFirst());
+    }
+
+    private String metrics(int id) {
+        return LocalHttp.get(
+                        cluster.network().host(id),
+                        InstalledCluster.HTTP_PORT,
+                        "/metrics",
+                        PROMPTLY)
+                .orElseThrow();
+    }
+
+    private static Optional<String> problemUnless(Object found, Object expected) {
+        return found.equals(expected) ? Optional.empty() : Optional.of("found " + found);
+    }
+
+    private void awaitAddressAtSuccessorOf(int old) {
+        cluster.awaitSuccessorOf(old);
+        awaitAddressAt(cluster.primary());
+    }
+
+    private void awaitAddressAt(int id) {
+        cluster.await(
+                "the address on host " + id, () -> problemUnless(watch.holders(), List.of(id)));
+        awaitServerAt(ADDRESS, 5432, id);
+    }
+
+    /// Waits until a client at this address reaches the server of that host, which must be out of recovery.
+    private void awaitServerAt(String address, int port, int id) {
+        cluster.await(
+                "the primary at " + address,
+                () -> {
+                    Command asked =
+                            cluster.network()
+                                    .client()
+                                    .run(
+                                            Command.PATIENCE,
+                                            VerifyingClient.PSQL,
+                                            "-XAtw",
+                                            "host=%s port=%d dbname=postgres user=app password=secret connect_timeout=3"
+                                                    .formatted(address, port),
+                                            "-c",
+                                            DirectClients.WHO);
+                    String server = port == 5432 ? address : cluster.network().host(id).address();
+                    return problemUnless(
+                            (asked.output() + asked.errors()).strip(), server + " false");
+                });
+    }
+
+    private Connection connect(String address, int port) {
+        String url = "jdbc:postgresql://%s:%d/postgres?socketTimeout=170".formatted(address, port);
+        return cluster.network()
+                .client()
+                .call(Command.PATIENCE, () -> DriverManager.getConnection(url, "app", "secret"));
+    }
+
+    /// Starts a client that waits for a result and sends nothing meanwhile.
+    ///
+    /// @return completes with the error that ends the wait
+    private CompletableFuture<String> waitingClient(String address, int port) {
+        Connection session = connect(address, port);
+        String query = "SELECT pg_sleep(" + port + ")";
+        var ended = new CompletableFuture<String>();
+        Thread.ofPlatform()
+                .daemon()
+                .start(() -> {
+                    try (session;
+                            Statement statement = session.createStatement()) {
+                        statement.execute(query);
+                    } catch (SQLException e) {
+                        ended.complete(e.toString());
+                    }
+                });
+        String count = "SELECT count(*) FROM pg_stat_activity WHERE query = '" + query + "'";
+        cluster.await("the query", () -> problemUnless(cluster.sql(cluster.primary(), count), "1"));
+        return ended;
+    }
+}
