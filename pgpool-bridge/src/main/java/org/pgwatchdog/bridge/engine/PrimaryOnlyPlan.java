@@ -75,7 +75,7 @@ final class PrimaryOnlyPlan {
         state.act(question);
     }
 
-    /// @return whether the question was this class's
+    /// Handles an answer, and returns whether the question was this class's.
     boolean surveyed(long answer, List<BackendRole> roles) {
         if (answer != token) {
             return false;
@@ -91,7 +91,7 @@ final class PrimaryOnlyPlan {
         return true;
     }
 
-    /// @return whether the question was this class's
+    /// Handles an answer, and returns whether the question was this class's.
     boolean probed(long answer, boolean alive) {
         if (answer != token) {
             return false;
