@@ -90,9 +90,7 @@ final class StatusText {
         }
         virtualIp();
         clients();
-        if (status.primaryAddress() instanceof Status.PrimaryAddress address) {
-            primaryAddress(address);
-        }
+        Optional.ofNullable(status.primaryAddress()).ifPresent(this::primaryAddress);
         for (String problem : status.problems()) {
             line("problem", HistoryEntry.plain(problem), Tone.BAD);
         }
