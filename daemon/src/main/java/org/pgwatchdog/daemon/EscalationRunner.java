@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.loop.Driver;
@@ -62,6 +63,7 @@ final class EscalationRunner implements Driver.Vip {
     private boolean betweenProcesses;
 
     private volatile @Nullable String lastError;
+    private volatile Consumer<Duration> predecessor = _ -> {};
 
     enum Kind {
         UP,
@@ -104,6 +106,12 @@ final class EscalationRunner implements Driver.Vip {
         this.lease = lease;
         this.renewal = new LeaseRenewal(this::vip, lease);
         this.note = note;
+    }
+
+    /// Lets each takeover first wait for the former holder of the address. `wait` gets its time limit, and must return when
+    /// its thread is interrupted.
+    void beforeTakeover(Consumer<Duration> wait) {
+        predecessor = wait;
     }
 
     @Override
@@ -391,10 +399,15 @@ final class EscalationRunner implements Driver.Vip {
 
     /// The guards, then `wd_escalation_command` unless the address is only put back, then the address.
     private VipOutcome raise(Kind kind) {
+        var time = new TimeLimit(limit);
+        if (kind == Kind.UP) {
+            predecessor.accept(limit.dividedBy(Daemon.ESCALATION_COMMANDS));
+        }
+        Duration rest = time.asTimeout();
         mayBeUp = true;
         setup.guards().arm();
         EscalationSequence sequence = setup.wiring().sequence();
-        return kind == Kind.UP ? sequence.up(limit, lease) : sequence.reassert(limit, lease);
+        return kind == Kind.UP ? sequence.up(rest, lease) : sequence.reassert(limit, lease);
     }
 
     /// `wd_de_escalation_command`, then the address, then the guards. They stay armed if the address may have stayed.

@@ -52,6 +52,7 @@ final class Watches implements AutoCloseable {
                                 peerReports,
                                 notices,
                                 escalation::dropStray));
+        escalation.beforeTakeover(reachability::awaitRelease);
         host =
                 new HostWatch(
                         AwsWiring.metadata(settings.get().aws()),

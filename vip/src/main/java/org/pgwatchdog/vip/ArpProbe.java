@@ -2,6 +2,7 @@ package org.pgwatchdog.vip;
 
 import java.io.IOException;
 import java.net.Inet4Address;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
@@ -14,13 +15,28 @@ import org.pgwatchdog.vip.linux.LocalAddress;
 /// Duplicate address detection for the virtual IP: finds the other machines on its network that answer ARP for an
 /// address. A probe claims no address and changes nothing on this host. Thread-safe.
 public final class ArpProbe {
+    /// Long enough for a reply on a local network, where the kernel of the other machine answers.
+    private static final Duration QUICK = Duration.ofMillis(50);
+
     private ArpProbe() {}
+
+    /// Whether another machine answers for the virtual IP. Blocks for about a tenth of a second.
+    ///
+    /// @throws IOException as [#repliers] does
+    public static boolean isAnswered(Inet4Address vip) throws IOException {
+        return !repliers(vip, vip, QUICK).isEmpty();
+    }
 
     /// The MAC addresses of the other machines that answer for `target`. Blocks for about half a second.
     ///
     /// @param vip the virtual IP, which selects the interface
     /// @throws IOException if no interface with ARP is on the virtual IP's network, or if CAP_NET_RAW is missing
     public static Set<String> repliers(Inet4Address vip, Inet4Address target) throws IOException {
+        return repliers(vip, target, ArpExchange.WAIT);
+    }
+
+    private static Set<String> repliers(Inet4Address vip, Inet4Address target, Duration wait)
+            throws IOException {
         InterfaceTable table = HostInterfaces.read();
         Link link =
                 linkOf(vip, table)
@@ -28,7 +44,7 @@ public final class ArpProbe {
                                 new IOException(
                                         "no interface with ARP is on the network of "
                                                 + vip.getHostAddress()));
-        Set<String> found = ArpExchange.repliers(link, target);
+        Set<String> found = ArpExchange.repliers(link, target, wait);
         // A second interface of this host on the same network also replies.
         found.removeIf(mac ->
                 table.links().stream()

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.pgwatchdog.bridge.conf.AwsSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.status.ReachReport;
@@ -19,7 +20,7 @@ import org.pgwatchdog.vip.aws.api.ApiResult;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts and stops all checks of what this node can reach. Thread-safe; no method blocks.
+/// Starts and stops all checks of what this node can reach. Thread-safe; only [#awaitRelease] blocks.
 public final class Reachability implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Reachability.class);
 
@@ -35,6 +36,7 @@ public final class Reachability implements AutoCloseable {
     private final VipWatch vip;
     private final DelegateIpWatch delegateIps;
     private final DuplicateAddressWatch duplicates;
+    private final DepartedLeader departedLeader;
     private final Optional<ZoneWatch> zone;
     private final PeerVipReports peerReports;
 
@@ -49,6 +51,11 @@ public final class Reachability implements AutoCloseable {
         this.duplicates =
                 new DuplicateAddressWatch(
                         DuplicateAddressWatch.addressOf(settings), node, ArpProbe::repliers);
+        this.departedLeader =
+                new DepartedLeader(
+                        DuplicateAddressWatch.addressOf(settings),
+                        () -> node.snapshot().map(ClusterSnapshot::nodes).orElse(List.of()),
+                        ArpProbe::isAnswered);
         List<VipEndpoint> endpoints = VipEndpoint.of(settings);
         this.vip =
                 new VipWatch(endpoints, settings.vip().checkInterval(), node, this::publicAddress);
@@ -77,6 +84,11 @@ public final class Reachability implements AutoCloseable {
     public void use(WatchdogSettings next) {
         outside.use(next.partition());
         vip.use(next.vip().checkInterval());
+    }
+
+    /// Waits until a built-in watchdog that is shutting down has released the virtual IP, but not longer than `limit`.
+    public void awaitRelease(Duration limit) {
+        departedLeader.awaitRelease(limit);
     }
 
     /// The current results.

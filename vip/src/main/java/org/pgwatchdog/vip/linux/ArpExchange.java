@@ -12,8 +12,8 @@ public final class ArpExchange {
     /// A probe is repeated because a frame can be lost.
     private static final int PROBES = 2;
 
-    /// How long replies are collected after each probe.
-    private static final Duration WAIT = Duration.ofMillis(250);
+    /// How long replies are collected after each probe, unless the caller chooses a time.
+    public static final Duration WAIT = Duration.ofMillis(250);
 
     /// The maximum number of MAC addresses in a result. Further ones are ignored.
     private static final int REPLIERS_MAX = 16;
@@ -24,6 +24,12 @@ public final class ArpExchange {
     ///
     /// @param link one with [Link#hasNeighbours()]
     public static Set<String> repliers(Link link, Inet4Address address) throws IOException {
+        return repliers(link, address, WAIT);
+    }
+
+    /// The same, but collects replies for `wait` after each probe.
+    public static Set<String> repliers(Link link, Inet4Address address, Duration wait)
+            throws IOException {
         byte[] ipv4 = address.getAddress();
         byte[] local =
                 NeighbourAnnouncement.packetAddress(link.index(), NeighbourFrames.ETHERTYPE_ARP);
@@ -35,7 +41,7 @@ public final class ArpExchange {
             Libc.bind(fd, local);
             for (int sent = 0; sent < PROBES; sent++) {
                 Libc.send(fd, NeighbourFrames.probe(link.mac(), ipv4), local);
-                var time = new TimeLimit(WAIT);
+                var time = new TimeLimit(wait);
                 while (!time.spent()
                         && found.size() < REPLIERS_MAX
                         && Libc.readable(fd, time.asTimeout())) {

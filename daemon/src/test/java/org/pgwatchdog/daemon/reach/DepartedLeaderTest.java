@@ -1,0 +1,77 @@
+package org.pgwatchdog.daemon.reach;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.Inet4Address;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.pgwatchdog.core.model.MembershipStatus;
+import org.pgwatchdog.core.model.NodeAddress;
+import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.core.model.NodeSnapshot;
+import org.pgwatchdog.core.model.NodeSnapshot.Kind;
+import org.pgwatchdog.core.model.WatchdogState;
+
+/// The replies are simulated, so no frame is sent.
+class DepartedLeaderTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    private long probes;
+
+    @Test
+    void aTakeoverWaitsUntilTheAddressIsGone() {
+        await(Kind.NATIVE, WatchdogState.SHUTDOWN, Duration.ZERO, 3, MINUTE);
+        assertThat(probes).isEqualTo(4);
+    }
+
+    @Test
+    void otherTakeoversAreNotDelayed() {
+        await(Kind.PGWATCHDOG, WatchdogState.SHUTDOWN, Duration.ZERO, 3, MINUTE);
+        await(Kind.NATIVE, WatchdogState.LOST, Duration.ZERO, 3, MINUTE);
+        await(Kind.NATIVE, WatchdogState.SHUTDOWN, DepartedLeader.RELEASE_MAX, 3, MINUTE);
+        await(Kind.NATIVE, WatchdogState.SHUTDOWN, MINUTE, 3, MINUTE);
+        assertThat(probes).isZero();
+    }
+
+    @Test
+    void anAddressThatStaysDoesNotPreventTheTakeover() {
+        Duration almostOver = DepartedLeader.RELEASE_MAX.minusMillis(50);
+        await(Kind.NATIVE, WatchdogState.SHUTDOWN, almostOver, Long.MAX_VALUE, MINUTE);
+        assertThat(probes).isLessThan(Long.MAX_VALUE);
+    }
+
+    @Test
+    void anInterruptEndsTheWait() {
+        Thread.currentThread().interrupt();
+        await(Kind.NATIVE, WatchdogState.SHUTDOWN, Duration.ZERO, 3, MINUTE);
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(probes).isZero();
+    }
+
+    private void await(
+            Kind kind, WatchdogState state, Duration inState, long answers, Duration limit) {
+        var node =
+                new NodeSnapshot(
+                        new NodeAddress(NodeId.of(1), "203.0.113.1", 9000, 9999),
+                        state,
+                        inState,
+                        MembershipStatus.MEMBER,
+                        "",
+                        "",
+                        1,
+                        Optional.empty(),
+                        Optional.empty(),
+                        kind,
+                        "",
+                        true,
+                        false,
+                        false);
+        new DepartedLeader(
+                        Optional.of(Inet4Address.ofLiteral("203.0.113.10")),
+                        () -> List.of(node),
+                        _ -> probes++ < answers)
+                .awaitRelease(limit);
+    }
+}
