@@ -35,6 +35,8 @@ wd_authkey = 'the key of the migrated cluster'
 wd_heartbeat_keepalive = 1
 wd_heartbeat_deadtime = $1
 wd_interval = 1
+# A built-in leader announces its shutdown, runs this command, and only then releases the virtual IP.
+wd_de_escalation_command = '/bin/sleep 1'
 arping_path = '/usr/bin'
 arping_cmd = 'sudo /usr/bin/arping -U \$_IP_\$ -w 1 -I eth0'
 END

@@ -114,35 +114,53 @@ final class MigratingCluster {
 
     /// Detaches a standby through the Pgpool-II of one host, and waits until all have done so.
     void detachStandby(int host) {
-        hosts.shell(host, SCRIPT + " pcp pcp_detach_node " + STANDBY);
-        awaitStandby(false);
+        change(host, "pcp_detach_node", false);
     }
 
     void attachStandby(int host) {
-        hosts.shell(host, SCRIPT + " pcp pcp_attach_node " + STANDBY);
-        awaitStandby(true);
+        change(host, "pcp_attach_node", true);
+    }
+
+    /// The request is repeated only in a cluster without pgwatchdog. With the short deadtime, built-in watchdogs can declare a
+    /// returning one lost before its first heartbeat, and they drop requests until it has joined again.
+    private void change(int host, String program, boolean attached) {
+        String request = SCRIPT + " pcp " + program + " " + STANDBY;
+        hosts.shell(host, request);
+        if (migrated.isEmpty()) {
+            await(
+                    "the effect of " + program,
+                    () -> {
+                        Await.elapse(Duration.ofSeconds(2));
+                        Optional<String> problem = otherStatus(host, attached);
+                        problem.ifPresent(_ -> hosts.shell(host, request + " || true"));
+                        return problem;
+                    });
+        }
+        awaitStandby(attached);
     }
 
     private void awaitStandby(boolean attached) {
-        List<Boolean> expected = List.of(true, true, attached);
         for (int host = 0; host < OperatorHosts.COUNT; host++) {
-            String address = network().host(host).address();
+            int asked = host;
             await(
-                    "the backends " + expected + " on host " + host,
-                    () -> {
-                        Command nodes = psql(address, 9999, "SHOW POOL_NODES");
-                        // Up to 3.5, the status is a number.
-                        List<Boolean> found =
-                                nodes.output()
-                                        .lines()
-                                        .map(line -> line.split("\\|", -1)[3])
-                                        .map(status -> status.matches("up|waiting|1|2"))
-                                        .toList();
-                        return found.equals(expected)
-                                ? Optional.empty()
-                                : Optional.of(nodes.toString());
-                    });
+                    "the backends [true, true, " + attached + "] on host " + host,
+                    () -> otherStatus(asked, attached));
         }
+    }
+
+    /// What the Pgpool-II of a host shows, unless that is the expected status.
+    private Optional<String> otherStatus(int host, boolean attached) {
+        Command nodes = psql(network().host(host).address(), 9999, "SHOW POOL_NODES");
+        // Up to 3.5, the status is a number.
+        List<Boolean> found =
+                nodes.output()
+                        .lines()
+                        .map(line -> line.split("\\|", -1)[3])
+                        .map(status -> status.matches("up|waiting|1|2"))
+                        .toList();
+        return found.equals(List.of(true, true, attached))
+                ? Optional.empty()
+                : Optional.of(nodes.toString());
     }
 
     /// Runs a statement on the primary, and not through Pgpool-II.
