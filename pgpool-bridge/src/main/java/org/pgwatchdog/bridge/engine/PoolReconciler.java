@@ -33,6 +33,7 @@ final class PoolReconciler {
     private final AllBackendsUnreachable blackout;
     private final PrimaryOnlyPlan primaryOnly;
     private final AssumedPrimary assumed = new AssumedPrimary();
+    private final InheritedRequests inherited = new InheritedRequests();
     private final StuckPool stuck;
     private final Map<String, MonotonicTime> resting = new TreeMap<>();
     private final TreeSet<String> complaints = new TreeSet<>();
@@ -104,6 +105,10 @@ final class PoolReconciler {
                 }
             }
         }
+        if (before == null && state.isReplicationManaged()) {
+            inherited.first(view, state.now());
+        }
+        inherited.seen(view, state.now());
         if (before == null || !before.incarnation().equals(view.incarnation())) {
             restarted(view);
         } else {
@@ -172,7 +177,7 @@ final class PoolReconciler {
             if (before.isAttached(id) == attached
                     || own.explain(before, id, attached)
                     || isFollowerOfLost(before, now, id)
-                    || (state.isPrimaryOnly() && !attached && id != state.backends().primary())) {
+                    || (!attached && isNoOrder(id))) {
                 continue;
             }
             if (attached == state.backends().wantsAttached(id)) {
@@ -181,6 +186,12 @@ final class PoolReconciler {
                 sources.poolChanged(id, attached);
             }
         }
+    }
+
+    /// Whether the detachment of this backend in the pool says nothing about the cluster's status.
+    private boolean isNoOrder(int id) {
+        return inherited.arePossible(state.now())
+                || (state.isPrimaryOnly() && id != state.backends().primary());
     }
 
     /// Whether the pool detached this backend only because it followed a primary that the pool lost (native
