@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -257,8 +258,17 @@ final class InstalledCluster implements AutoCloseable {
                 .findFirst();
     }
 
+    /// Waits for the observing host to know the primary, which can be later than the first write at the virtual IP.
     int primary() {
-        return primarySeen().orElseThrow(() -> new AssertionError("no primary:\n" + status()));
+        AtomicInteger primary = new AtomicInteger();
+        await(
+                "a primary",
+                () -> {
+                    Optional<Integer> seen = primarySeen();
+                    seen.ifPresent(primary::set);
+                    return seen.isPresent() ? Optional.empty() : Optional.of("none is attached");
+                });
+        return primary.get();
     }
 
     /// Waits until this backend is the primary, and all others are attached and stream from it.

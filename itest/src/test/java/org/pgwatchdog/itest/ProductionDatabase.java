@@ -133,9 +133,17 @@ final class ProductionDatabase implements AutoCloseable {
         awaitWaitEvent(primary, "PgSleep");
         // The next recovery starts at a checkpoint that has the open transaction.
         sql(primary, "CHECKPOINT");
-        sql(primary, "UPDATE stock SET n = n WHERE n % 100 = 0");
-        inBackground(primary, "SELECT pg_backup_start('spread checkpoint', fast => false)");
-        awaitWaitEvent(primary, "CheckpointWriteDelay");
+        // Any immediate checkpoint ends a spread one, which then has to be started again.
+        Await.untilTrue(
+                "a spread checkpoint",
+                LIMIT,
+                () -> {
+                    if (!hasSession(primary, "query LIKE 'SELECT pg_backup_start%'")) {
+                        sql(primary, "UPDATE stock SET n = n WHERE n % 100 = 0");
+                        inBackground(primary, "SELECT pg_backup_start('spread', fast => false)");
+                    }
+                    return hasSession(primary, "wait_event = 'CheckpointWriteDelay'");
+                });
     }
 
     private void inBackground(int id, String statement) {
@@ -144,8 +152,11 @@ final class ProductionDatabase implements AutoCloseable {
     }
 
     private void awaitWaitEvent(int id, String event) {
-        String query = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = '" + event + "'";
-        Await.untilTrue(event, LIMIT, () -> !sql(id, query).equals("0"));
+        Await.untilTrue(event, LIMIT, () -> hasSession(id, "wait_event = '" + event + "'"));
+    }
+
+    private boolean hasSession(int id, String condition) {
+        return !sql(id, "SELECT count(*) FROM pg_stat_activity WHERE " + condition).equals("0");
     }
 
     /// Waits until the archive has every file that a recovery from the first segment to the present would need.
