@@ -16,7 +16,6 @@ final class Change {
     String verdict = Prediction.READY;
     String reason = "";
     boolean lossless = true;
-    boolean writable = true;
     List<Step> failure = List.of(cluster -> cluster.powerOff(Hosts.PRIMARY));
     List<Step> outcome = List.of(Outcomes.standbysFollow());
     List<Step> remedy = List.of();
@@ -51,12 +50,6 @@ final class Change {
         verdict = Prediction.UNKNOWN;
         reason = obstacle;
         return outcome(CatalogCluster::awaitPrimary);
-    }
-
-    /// The change itself keeps the application from writing, even before the failure.
-    Change stopsWrites() {
-        writable = false;
-        return this;
     }
 
     Change failure(Step... how) {

@@ -143,24 +143,15 @@ final class ChangeCatalog {
 
     private static List<Change> accessRules() {
         return List.of(
-                // A Pgpool-II that finds no primary sends writes to the first attached backend,
-                // so the harm appears when backend 0 has rejoined as a standby.
-                new Change(
-                                "hba-rejects-check-role",
-                                on(PRIMARY, "[ $ID = 0 ] || pgwatchdog database switchover --to 0"),
-                                CatalogCluster::awaitHealth,
-                                reject(STANDBYS, "all $(check_role)"))
-                        .notPossible(
-                                "sr_check_user.*pg_hba.conf",
-                                CatalogCluster::awaitStreaming,
-                                clientsFail("read-only transaction|timeout expired"))
+                new Change("hba-rejects-check-role", reject(STANDBYS, "all $(check_role)"))
+                        .warns("sr_check_user.*pg_hba.conf")
                         .failure(CRASH)
-                        .remedy(on(STANDBYS, RESTORE_HBA)),
+                        .undo(on(STANDBYS, RESTORE_HBA)),
+                // Pgpool-II 4.3 passes on the refusal without its text.
                 new Change("hba-rejects-application", reject(STANDBYS, "app app"))
-                        .stopsWrites()
                         .notPossible(
                                 "pg_hba.conf.* user app",
-                                clientsFail("pg_hba.conf rejects|kind does not match"))
+                                clientsFail("pg_hba.conf rejects|9999 failed:\\s*$"))
                         .failure(CRASH)
                         .remedy(on(STANDBYS, RESTORE_HBA)),
                 new Change("successor-rejects-replication", reject(SUCCESSOR, "replication all"))

@@ -67,9 +67,7 @@ class FailoverPredictionIT {
         log(change, "change");
         cluster.client().write();
         run(change.steps);
-        if (change.writable) {
-            cluster.client().write();
-        }
+        cluster.client().write();
         Await.until(
                 "the prediction '" + change.verdict + "' with '" + change.reason + "'",
                 InstalledCluster.STEP,
@@ -78,9 +76,7 @@ class FailoverPredictionIT {
 
     private void failOver(Change change) {
         log(change, "failure");
-        if (change.writable) {
-            cluster.client().write();
-        }
+        cluster.client().write();
         run(change.failure);
         run(change.outcome);
         log(change, "remedy");

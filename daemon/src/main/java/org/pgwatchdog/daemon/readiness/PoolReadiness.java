@@ -109,8 +109,8 @@ record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions opti
         return found.stream().flatMap(Optional::stream).toList();
     }
 
-    /// Pgpool-II finds the primary as `sr_check_user`. The health check of pgwatchdog counts a refusal as an answer, but that
-    /// of Pgpool-II detaches the backend.
+    /// Pgpool-II finds the primary as `sr_check_user`; one that uses only the primary is told after a delay if it does not. The
+    /// health check of pgwatchdog counts a refusal as an answer, but that of Pgpool-II detaches the backend.
     private Optional<HostFinding> logins(BackendTarget target, Login search) {
         Login health = target.login();
         boolean same =
@@ -121,6 +121,9 @@ record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions opti
                 search.isPossible()
                         ? login(target, search, "sr_check", "SELECT pg_catalog.pg_is_in_recovery()")
                         : Optional.empty();
+        if (settings.poolUsesPrimaryOnly()) {
+            found = found.map(one -> one.result() == Result.FAILS ? one.with(Result.WARNS) : one);
+        }
         if (found.isPresent() || same || !target.isChecked()) {
             return found;
         }
