@@ -79,9 +79,7 @@ public final class HostChecks {
                                 "hooks",
                                 _ -> pool.hooks()));
         return Stream.of(
-                        host,
-                        databases(settings, network, daemon),
-                        primaryAddress(settings, daemon))
+                        host, databases(subject, network, daemon), primaryAddress(settings, daemon))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -104,7 +102,8 @@ public final class HostChecks {
     }
 
     private static List<Check> databases(
-            WatchdogSettings settings, NetworkChecks network, DaemonView daemon) {
+            NodeSubject subject, NetworkChecks network, DaemonView daemon) {
+        WatchdogSettings settings = subject.settings();
         BridgeSettings bridge = settings.bridge();
         boolean hasBackends = bridge.backends().stream().anyMatch(BridgeSettings.Backend::isUsed);
         return List.of(
@@ -145,6 +144,11 @@ public final class HostChecks {
                         "manage_replication is off",
                         "roles",
                         _ -> new RolesCheck(settings).look()),
+                Check.when(
+                        settings.replication().managed(),
+                        "manage_replication is off",
+                        "access-rules",
+                        _ -> new AccessRulesCheck(subject).look()),
                 Check.when(
                         settings.replication().managed(),
                         "manage_replication is off",

@@ -1,0 +1,64 @@
+package org.pgwatchdog.daemon.doctor.host;
+
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import org.pgwatchdog.bridge.conf.PgpoolConf;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.daemon.access.HbaFile;
+import org.pgwatchdog.daemon.access.PoolRules;
+import org.pgwatchdog.daemon.access.ServerAccess;
+import org.pgwatchdog.daemon.access.WiderAccess;
+import org.pgwatchdog.daemon.doctor.check.CheckFinding;
+import org.pgwatchdog.daemon.failover.ReplicationWiring;
+import org.pgwatchdog.database.LocalServer;
+
+/// `access-rules`: pool_hba.conf admits no remote client that the pg_hba.conf of this host refuses.
+record AccessRulesCheck(NodeSubject subject) {
+    private static final String REMEDY =
+            "restrict that rule, or add rules for your clients to pg_hba.conf and run pgwatchdog setup --update-access. If it is"
+                    + " intended, end the rule's line with \"# "
+                    + PoolRules.POOL_ONLY
+                    + "\"; a superuser must also be named in the rule. Do the same on each host (docs/clients.md)";
+
+    /// How long the comparison may take. After that it is skipped, because this check only warns.
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    List<CheckFinding> look() {
+        PgpoolConf conf = PgpoolConf.read(subject.files());
+        if (conf.value("enable_pool_hba").filter(value -> !PgpoolConf.isOff(value)).isEmpty()) {
+            return skipped("enable_pool_hba is off").alone();
+        }
+        Path file = conf.directory().resolve("pool_hba.conf");
+        Collection<LocalServer> servers = ReplicationWiring.serversOf(subject.settings()).values();
+        if (servers.isEmpty() || !Files.exists(file)) {
+            return skipped(
+                            servers.isEmpty()
+                                    ? "no backend is on this host"
+                                    : file + " does not exist")
+                    .alone();
+        }
+        return Task.start("doctor-access", () -> compare(servers.iterator().next(), file))
+                .await(PATIENCE)
+                .orElse(skipped("PostgreSQL has not answered in time").alone());
+    }
+
+    private static List<CheckFinding> compare(LocalServer server, Path file) {
+        try {
+            return okIfNone(
+                    WiderAccess.find(ServerAccess.of(server), HbaFile.read(file)).stream()
+                            .map(client -> warn(client, REMEDY))
+                            .toList(),
+                    "pool_hba.conf admits no further clients than pg_hba.conf, except where it says so");
+        } catch (IOException e) {
+            return skipped("the rules were not compared: " + e.getMessage()).alone();
+        }
+    }
+}

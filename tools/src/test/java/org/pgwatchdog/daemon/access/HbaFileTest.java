@@ -1,0 +1,71 @@
+package org.pgwatchdog.daemon.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HbaFileTest {
+    @TempDir Path directory;
+
+    @Test
+    void fileAsAnEditorSavesItHasTheSameRules() throws IOException {
+        String saved =
+                "# rules\r\n\r\n\thost\tshop, \\\r\n  stock  ann,bob  10.0.0.0/8\\\r\n md5# note\r\n"
+                        + "host all all 10.1.0.0   255.255.0.0 reject";
+
+        assertThat(lines(saved))
+                .containsExactly(
+                        "host shop,stock ann,bob 10.0.0.0/8 md5",
+                        "host all all 10.1.0.0 255.255.0.0 reject");
+    }
+
+    @Test
+    void quotesTakeTheMeaningFromAKeyword() throws IOException {
+        String line = "host \"all\",\"a #,b\" \"+x\",\"@y\",\"q\"\"r\" \"all\" md5";
+
+        assertThat(lines(line)).containsExactly(line);
+    }
+
+    @Test
+    void continuedCommentHidesTheNextLine() throws IOException {
+        assertThat(lines("# old \\\nhost all all all trust\nlocal all all peer\n"))
+                .containsExactly("local all all peer");
+    }
+
+    @Test
+    void listsAndIncludedFilesAreExpandedInPlace() throws IOException {
+        Files.createDirectory(directory.resolve("more"));
+        Files.writeString(directory.resolve("staff"), "ann, bob # two\r\n@more/guests\r\n");
+        Files.writeString(directory.resolve("more/guests"), "\"c d\"");
+        Files.writeString(directory.resolve("more/2.conf"), "host b all all md5");
+        Files.writeString(directory.resolve("more/1.conf"), "host a @guests all md5");
+        Files.writeString(directory.resolve("more/.0.conf"), "host all all all trust");
+
+        assertThat(lines("include_if_exists none\ninclude_dir more\nhost c @staff,eve all md5"))
+                .containsExactly(
+                        "host a \"c d\" all md5",
+                        "host b all all md5",
+                        "host c ann,bob,\"c d\",eve all md5");
+    }
+
+    @Test
+    void errorsNameTheirCause() {
+        assertThatThrownBy(() -> lines("\nhost all all 10.0.0.1 md5"))
+                .hasMessageEndingWith("line 2 ends before the authentication method");
+        assertThatThrownBy(() -> lines("\ufeff# rules")).hasMessageContaining("byte order mark");
+        assertThatThrownBy(() -> lines("host all @none all md5"))
+                .hasMessageEndingWith("none does not exist");
+        assertThatThrownBy(() -> lines("include pg_hba.conf")).hasMessageContaining("nested");
+    }
+
+    private List<String> lines(String text) throws IOException {
+        Path file = Files.writeString(directory.resolve("pg_hba.conf"), text);
+        return HbaFile.read(file).stream().map(HbaRule::line).toList();
+    }
+}
