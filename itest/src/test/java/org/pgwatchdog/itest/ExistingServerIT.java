@@ -5,6 +5,7 @@ import static org.pgwatchdog.itest.InstalledCluster.STEP;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
@@ -17,6 +18,7 @@ class ExistingServerIT {
     private static final String PAGE = "existing-server.md";
     private static final String SET_UP_STANDBY = "Then make the changes on `pg2` and `pg3`:";
     private static final String STARTED = "SELECT pg_postmaster_start_time()";
+    private static final String SERVER_RULES = "/etc/postgresql/15/main/pg_hba.conf";
     private static final List<Integer> NEW_HOSTS = List.of(1, 2);
 
     private static final String EXISTING_SERVER =
@@ -29,6 +31,7 @@ class ExistingServerIT {
             systemctl restart postgresql@15-main
             cd /; runuser -u postgres -- psql -v ON_ERROR_STOP=1 <<'END'
             ALTER SYSTEM SET work_mem = '8MB';
+            ALTER USER postgres PASSWORD 'secret';
             CREATE USER clerk PASSWORD 'secret';
             CREATE TABLESPACE fast LOCATION '/srv/fast';
             CREATE DATABASE shop OWNER clerk TABLESPACE fast;
@@ -81,16 +84,22 @@ class ExistingServerIT {
             awaitDirectWrite(cluster);
             assertThat(cluster.sh(2, "cat /srv/failed; systemctl stop client")).isEmpty();
             assertThat(cluster.sql(0, STARTED)).isEqualTo(started);
+            assertThatRestrictionsRemain(cluster);
             assertThatANewHostCanTakeOver(cluster);
         }
     }
 
     private static void setUpPrimary(InstalledCluster cluster) {
         String started = cluster.sql(0, STARTED);
+        cluster.sh(0, "echo 'host shop +staff all scram-sha-256' >>" + SERVER_RULES);
+        String preview = new ManualPage(PAGE).blockAfter("preview the changes:").strip();
+        assertThat(cluster.type(0, preview + " || echo exit code $?"))
+                .contains("pool_hba.conf does not support +staff", "exit code 2");
+        cluster.sh(0, "sed -i /+staff/d " + SERVER_RULES);
         assertThat(cluster.type(0, PAGE, "preview the changes:"))
                 .contains(new ManualPage(PAGE).linesAfter("must be restarted, and why:"))
                 .contains("start pgwatchdog on the other hosts before")
-                .contains("warning: the restrictions in pg_hba.conf do not apply");
+                .contains(new ManualPage(PAGE).linesAfter("becomes these rules:"));
         assertThat(cluster.type(0, PAGE, "Then make the changes on `pg1`:"))
                 .contains("restarting postgresql@15-main interrupts the clients")
                 .contains("pgwatchdog   # not yet: first start pgwatchdog on the other hosts");
@@ -110,6 +119,43 @@ class ExistingServerIT {
                     .doesNotContain("work_mem");
         }
         assertThat(cluster.sh(1, files)).isEqualTo(before);
+    }
+
+    private static void assertThatRestrictionsRemain(InstalledCluster cluster) {
+        for (int id : cluster.backends()) {
+            String pool = cluster.network().host(id).address() + " port=9999";
+            cluster.await(
+                    "the login of clerk at " + pool,
+                    () ->
+                            Optional.of(logIn(cluster, pool, "clerk", "shop"))
+                                    .filter(said -> !said.equals("clerk")));
+            assertThat(logIn(cluster, pool, "clerk", "postgres"))
+                    .contains("no pool_hba.conf entry");
+            assertThat(logIn(cluster, pool, "postgres", "shop")).contains("no pool_hba.conf entry");
+        }
+        assertThat(logIn(cluster, "pg1 sslmode=disable", "postgres", "shop"))
+                .contains("pg_hba.conf rejects");
+
+        cluster.sh(0, "echo 'hostssl all all all password' >>/etc/pgpool2/pool_hba.conf");
+        assertThat(cluster.doctor(0)).containsPattern("\naccess-rules +warn.* admits any user");
+        // This also admits the user of WritingClient.
+        for (int id : cluster.backends()) {
+            String commands = new ManualPage("clients.md").blockAfter("To admit another client,");
+            cluster.type(
+                    id,
+                    commands.replace(
+                            "198.51.100.0/24", cluster.network().client().address() + "/32"));
+        }
+    }
+
+    /// Returns the name of the user, or the error.
+    private static String logIn(
+            InstalledCluster cluster, String server, String user, String database) {
+        String login =
+                "sslmode=require host=%s user=%s dbname=%s password=secret"
+                        .formatted(server, user, database);
+        return cluster.sh(2, "psql -XAt '" + login + "' -c 'SELECT current_user' 2>&1 || :")
+                .strip();
     }
 
     private static void assertThatANewHostCanTakeOver(InstalledCluster cluster) {

@@ -48,6 +48,9 @@ class HostChangesIT extends ProcedureScenario {
                                         .get(1)))
                 .contains("the cluster already exists", "--join");
         cluster.type(0, PAGE.blockAfter(JOIN));
+        assertThat(cluster.sh(0, "cat /etc/pgpool2/pool_hba.conf"))
+                .as("the rules from a primary that was a standby at first")
+                .contains("host all postgres all reject");
 
         assertUndisturbed(session, List.of(0, 1, 2));
     }

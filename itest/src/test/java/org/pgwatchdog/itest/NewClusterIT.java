@@ -75,6 +75,7 @@ class NewClusterIT {
         cluster.awaitCluster(0);
         production.useArchive(1);
         production.useArchive(2);
+        production.createTable();
         cluster.sql(
                 0,
                 "CREATE USER app PASSWORD 'secret'; CREATE TABLE written (n int PRIMARY KEY) TABLESPACE fast; GRANT ALL ON written TO app");

@@ -42,7 +42,7 @@ final class ProductionDatabase implements AutoCloseable {
     private final List<SystemdHost> machines;
     private final Map<Integer, String> hostFiles = new HashMap<>();
 
-    /// Creates and starts a separate database cluster on each host, as the package does. Only the first has data.
+    /// Creates and starts a separate database cluster on each host, as the package does. Only the first has a tablespace.
     ProductionDatabase(List<SystemdHost> machines) throws IOException {
         this.machines = List.copyOf(machines);
         close();
@@ -52,6 +52,10 @@ final class ProductionDatabase implements AutoCloseable {
         }
         useArchive(0);
         sql(0, "CREATE TABLESPACE fast LOCATION '" + TABLESPACE + "'");
+    }
+
+    /// Creates the table for the transactions. If it existed before `setup`, the server would keep its restrictions of clients.
+    void createTable() {
         sql(0, "CREATE TABLE stock TABLESPACE fast AS SELECT generate_series(1, 100000) AS n");
     }
 

@@ -311,19 +311,24 @@ public final class Prerequisites {
     }
 
     /// Whether a line of pg_hba.conf is meant for that login. Only a login tells whether it succeeds.
+    ///
+    /// The lines after `host all USER all reject` for `replication_user` do not count, because they are for other clients.
     private boolean admits(String database, String user, String host, String address)
             throws IOException {
         return isTrue(
                 """
                 EXISTS (SELECT FROM pg_hba_file_rules WHERE type LIKE 'host%%' AND auth_method <> 'reject' AND %s
                   AND user_name && ARRAY['all', %s] AND CASE WHEN netmask IS NULL THEN address IN ('all', 'samenet', %s)
-                    WHEN family(netmask::inet) = family(%4$s) THEN (%4$s & netmask::inet) = (address::inet & netmask::inet) END)\
+                    WHEN family(netmask::inet) = family(%4$s) THEN (%4$s & netmask::inet) = (address::inet & netmask::inet) END
+                  AND ('replication' = ANY (database) OR line_number < ALL (SELECT line_number FROM pg_hba_file_rules
+                    WHERE type = 'host' AND database = '{all}' AND user_name = ARRAY[%5$s] AND address = 'all' AND auth_method = 'reject')))\
                 """
                         .formatted(
                                 database,
                                 Sql.literal(user),
                                 Sql.literal(host),
-                                Sql.literal(address) + "::inet"));
+                                Sql.literal(address) + "::inet",
+                                Sql.literal(plan.user())));
     }
 
     private List<Lack> ofRole() throws IOException {

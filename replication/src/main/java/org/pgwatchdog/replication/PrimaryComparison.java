@@ -54,6 +54,20 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
             Map<String, String> planned,
             Duration limit)
             throws IOException {
+        return of(plan, backend, server, planned, List.of(), limit);
+    }
+
+    /// The same for a host whose pg_hba.conf is also about to change.
+    ///
+    /// @param plannedRules the lines that will follow the present rules
+    public static PrimaryComparison of(
+            ReplicationPlan plan,
+            int backend,
+            LocalServer server,
+            Map<String, String> planned,
+            List<String> plannedRules,
+            Duration limit)
+            throws IOException {
         TimeLimit time = new TimeLimit(limit);
         Member primary = findPrimary(plan, backend, new TimeLimit(limit.dividedBy(3)));
         ServerProfile theirs;
@@ -82,7 +96,9 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
         SettingComparison settings = new SettingComparison(theirs, ours, planned);
         found.addAll(requirements.missingSoftware(local, settings));
         found.addAll(settings.differences());
-        found.addAll(new AccessRuleComparison(plan.user(), addresses(plan)).between(theirs, ours));
+        found.addAll(
+                new AccessRuleComparison(plan.user(), addresses(plan))
+                        .between(theirs, ours.withRules(plannedRules)));
         return new PrimaryComparison(primary, found);
     }
 

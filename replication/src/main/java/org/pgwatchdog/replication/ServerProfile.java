@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The configuration of a running server. It is read with the same queries from the primary and from the server of this host.
 ///
@@ -127,6 +128,17 @@ record ServerProfile(
         return rows.stream().allMatch(row -> row.getLast().equals(count))
                 ? Optional.of(rows.stream().map(AccessRule::of).toList())
                 : Optional.empty();
+    }
+
+    /// The same server with these further lines in its pg_hba.conf.
+    ServerProfile withRules(List<String> lines) {
+        List<AccessRule> added =
+                lines.stream().flatMap(line -> AccessRule.parse(line).stream()).toList();
+        return new ServerProfile(
+                version,
+                systemId,
+                settings,
+                accessRules.map(rules -> Stream.concat(rules.stream(), added.stream()).toList()));
     }
 
     /// The value of a parameter; empty if the server does not show it.

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.daemon.setup.AccessRequest;
 import org.pgwatchdog.daemon.setup.ReplicationRequest;
 import org.pgwatchdog.daemon.setup.Setup;
 import org.pgwatchdog.daemon.setup.SetupPlan;
@@ -124,6 +125,15 @@ final class SetupCommand implements Callable<Integer> {
     private @Nullable String vip;
 
     @Option(
+            names = "--primary-ip",
+            paramLabel = "ADDRESS",
+            description =
+                    "The primary address: a second unused address, at which clients reach the primary without"
+                            + " Pgpool-II. Use the same value on each host. With --edit-postgresql, PostgreSQL gets"
+                            + " a certificate for it and, in a new cluster, admits the same users as Pgpool-II.")
+    private @Nullable String primaryIp;
+
+    @Option(
             names = "--authkey",
             paramLabel = "KEY",
             arity = "0..1",
@@ -151,6 +161,20 @@ final class SetupCommand implements Callable<Integer> {
                             + " Implies --edit-pgpool and --edit-postgresql. Run it"
                             + " on the primary's host first.")
     private boolean updatesRoles;
+
+    @Option(
+            names = "--update-access",
+            description =
+                    "Replace the rules of pool_hba.conf by those of this host's pg_hba.conf, so that Pgpool-II admits"
+                            + " no other clients than PostgreSQL does. Implies --edit-pgpool. Run it on each host.")
+    private boolean updatesAccess;
+
+    @Option(
+            names = "--skip-unsupported-rules",
+            description =
+                    "Continue if a rule of pg_hba.conf cannot be carried over to pool_hba.conf. Pgpool-II then refuses"
+                            + " the clients of that rule.")
+    private boolean skipsUnsupportedRules;
 
     @Option(
             names = "--node-id",
@@ -239,7 +263,7 @@ final class SetupCommand implements Callable<Integer> {
                 given,
                 generatesKey,
                 nodeId == null ? OptionalInt.empty() : OptionalInt.of(nodeId),
-                editsPool || updatesRoles || joins,
+                editsPool || updatesRoles || updatesAccess || joins,
                 new ReplicationRequest(
                         managesReplication || editsPostgres || primary != null || joins,
                         editsPostgres || updatesRoles || joins,
@@ -248,6 +272,8 @@ final class SetupCommand implements Callable<Integer> {
                         asynchronous,
                         balancesLoad),
                 joins,
-                Optional.ofNullable(witnessStore));
+                Optional.ofNullable(witnessStore),
+                Optional.ofNullable(primaryIp).map(String::strip),
+                new AccessRequest(updatesAccess, skipsUnsupportedRules));
     }
 }

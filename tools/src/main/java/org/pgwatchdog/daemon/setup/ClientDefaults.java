@@ -1,7 +1,6 @@
 package org.pgwatchdog.daemon.setup;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,23 +23,10 @@ final class ClientDefaults {
     /// With `--load-balance`, a standby gets no queries while it is further behind than this many bytes.
     private static final int LAG_MAX = 1 << 20;
 
-    private static final String ACCESS_RULES =
-            """
-            # Written by pgwatchdog setup. With the method "password", Pgpool-II passes the client's password
-            # on to PostgreSQL, so a user needs no entry in pool_passwd. It is allowed only where the password
-            # cannot be read in transit. Without TLS, a remote user needs an entry.
-            local    all  all                password
-            host     all  all  127.0.0.1/32  password
-            host     all  all  ::1/128       password
-            hostssl  all  all  all           password
-            host     all  all  all           scram-sha-256
-            """;
-
     private final Configuration conf;
     private final SetupRequest request;
     private final Map<String, String> forPool;
     private boolean writesCertificate;
-    private boolean writesAccessRules;
 
     /// @param forPool gets the lines for pgpool.conf
     ClientDefaults(Configuration conf, SetupRequest request, Map<String, String> forPool) {
@@ -75,10 +61,6 @@ final class ClientDefaults {
             forPool.put("ssl_key", request.inHost(key()));
             forPool.put("ssl_cert", request.inHost(certificate()));
             writesCertificate = !Files.exists(key()) || !Files.exists(certificate());
-            writesAccessRules = isUnset("enable_pool_hba") && hasNoRulesOfTheOperator();
-        }
-        if (writesAccessRules) {
-            forPool.put("enable_pool_hba", "on");
         }
     }
 
@@ -90,17 +72,6 @@ final class ClientDefaults {
 
     private boolean isUnset(String name) {
         return conf.poolValue(name).filter(value -> !value.isEmpty()).isEmpty();
-    }
-
-    /// The packaged file has only rules that trust local clients.
-    private boolean hasNoRulesOfTheOperator() throws IOException {
-        String text = FileChange.read(accessRules());
-        return text.equals(ACCESS_RULES)
-                || text.lines()
-                        .map(line -> line.replaceFirst("#.*", "").strip().replaceAll("\\s+", " "))
-                        .allMatch(line ->
-                                line.matches(
-                                        "|(local all all|host all all (127\\.0\\.0\\.1/32|::1/128)) trust"));
     }
 
     /// A server that cannot be asked is reported when its prerequisites are checked.
@@ -127,23 +98,15 @@ final class ClientDefaults {
 
     /// The files that the lines refer to.
     ///
-    /// @param names the names of this host and the virtual IP
+    /// @param names the name of this host and the addresses of the cluster
     /// @param secret who may read the private key
     List<FileChange> files(List<String> names, FileChange.Access secret) throws IOException {
         List<FileChange> files = new ArrayList<>();
         if (writesCertificate) {
-            ServerCertificate made = ServerCertificate.generate(names);
+            ServerCertificate made = ServerCertificate.generate("Pgpool-II", names);
             files.add(FileChange.of(key(), made.key(), secret));
             files.add(
                     FileChange.of(certificate(), made.certificate(), new FileChange.Access.Open()));
-        }
-        if (writesAccessRules) {
-            files.add(
-                    new FileChange(
-                            accessRules(),
-                            ACCESS_RULES.getBytes(StandardCharsets.US_ASCII),
-                            new FileChange.Access.Like(conf.poolFile()),
-                            true));
         }
         return files;
     }
@@ -154,13 +117,6 @@ final class ClientDefaults {
         if (writesCertificate) {
             lines.add(certificate() + ": a self-signed TLS certificate, with its key beside it");
         }
-        if (writesAccessRules) {
-            lines.add("for pgpool's own " + accessRules() + ", in place of its rules:");
-            ACCESS_RULES
-                    .lines()
-                    .filter(line -> !line.startsWith("#"))
-                    .forEach(line -> lines.add("  " + line));
-        }
         return lines;
     }
 
@@ -170,9 +126,5 @@ final class ClientDefaults {
 
     private Path certificate() {
         return conf.poolFile().resolveSibling("pgpool-server.crt");
-    }
-
-    private Path accessRules() {
-        return conf.poolFile().resolveSibling("pool_hba.conf");
     }
 }

@@ -28,6 +28,7 @@ final class PostgresChanges {
     private static final Set<Prerequisites.Place> SETTINGS =
             Set.of(Prerequisites.Place.SETTING, Prerequisites.Place.SETTING_AT_START);
 
+    private final ClientPrerequisites clients;
     private final ReplicationRequest request;
     private final ReplicationPlan plan;
     private final RolePasswords passwords;
@@ -38,15 +39,22 @@ final class PostgresChanges {
     private boolean lacking;
     private boolean startsLast;
 
-    PostgresChanges(WatchdogSettings settings, SetupRequest request, Path poolFile, RoleLines roles)
+    PostgresChanges(
+            WatchdogSettings settings,
+            SetupRequest request,
+            Configuration conf,
+            RoleLines roles,
+            PoolAccess access)
             throws SetupRefusal, IOException {
         this.request = request.replication();
         this.plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
+        this.clients =
+                new ClientPrerequisites(settings, plan, request, access, conf.ownDirectory());
         this.passwords = new RolePasswords(settings, plan, roles);
         if (!settings.replication().managed()) {
             return;
         }
-        passwords.plan(request, poolFile);
+        passwords.plan(request, conf.poolFile());
         report.addAll(passwords.report());
         files.addAll(passwords.files());
         actions.addAll(passwords.actions());
@@ -103,6 +111,11 @@ final class PostgresChanges {
 
     List<FileChange> files() {
         return files;
+    }
+
+    /// The files for PostgreSQL in pgwatchdog's own directory.
+    List<FileChange> ownFiles() {
+        return request.editsPostgres() ? clients.files() : List.of();
     }
 
     List<SetupPlan.Action> actions() {
@@ -168,8 +181,11 @@ final class PostgresChanges {
             boolean copied)
             throws SetupRefusal {
         Map<String, String> planned = new HashMap<>();
+        List<String> plannedRules = new ArrayList<>();
         for (Prerequisites.Lack lack : lacks) {
-            if (SETTINGS.contains(lack.place())) {
+            if (lack.place() == Prerequisites.Place.ACCESS) {
+                plannedRules.add(lack.line());
+            } else if (SETTINGS.contains(lack.place())) {
                 String[] line = lack.line().split(" = ", 2);
                 planned.put(line[0], line[1].replace("'", ""));
             }
@@ -177,7 +193,8 @@ final class PostgresChanges {
         try {
             report.addAll(
                     ComparisonReport.of(
-                            PrimaryComparison.of(login, backend, server, planned, COMPARISON_MAX),
+                            PrimaryComparison.of(
+                                    login, backend, server, planned, plannedRules, COMPARISON_MAX),
                             copied && request.editsPostgres()));
         } catch (IOException e) {
             if (copied) {
@@ -222,6 +239,7 @@ final class PostgresChanges {
                             + ". Name this host with --primary, or stop the server and empty its data directory");
         }
         List<Prerequisites.Lack> lacks = lacks(needs, copied);
+        report.addAll(clients.addTo(lacks, needs, backend, server));
         report.add(name + (lacks.isEmpty() ? " lacks nothing" : " lacks:"));
         lacks.forEach(lack ->
                 report.add(
@@ -246,16 +264,13 @@ final class PostgresChanges {
                 report.add(
                         "warning: start pgwatchdog on the other hosts before you start it here. Without a majority of"
                                 + " the nodes, pgwatchdog suspends the primary after one minute; see existing-server.md");
-                report.add(
-                        "warning: the restrictions in pg_hba.conf do not apply to clients of the virtual IP, because"
-                                + " PostgreSQL sees them as coming from the cluster's hosts. Put them into pool_hba.conf on"
-                                + " every host before you restart Pgpool-II, or every user with a password, including"
-                                + " superusers, can log in from any address; see existing-server.md");
             }
         }
+        actions.addAll(clients.sharing(server));
         if (!request.editsPostgres()) {
             lacking |=
                     copied
+                            || !clients.files().isEmpty()
                             || lacks.stream()
                                     .anyMatch(lack ->
                                             lack.place() != Prerequisites.Place.ELSEWHERE
@@ -263,8 +278,8 @@ final class PostgresChanges {
                                                             || !isStandby));
             return;
         }
-        append(needs.configuration(), lacks, SETTINGS);
-        append(needs.accessRules(), lacks, Set.of(Prerequisites.Place.ACCESS));
+        appendSettings(needs.configuration(), lacks);
+        files.add(clients.withRules(needs.accessRules(), lacks));
         boolean grants = !isStandby && has(lacks, Prerequisites.Place.ROLE);
         actions.add(() -> {
             needs.reload();
@@ -344,13 +359,12 @@ final class PostgresChanges {
         };
     }
 
-    private void append(Path file, List<Prerequisites.Lack> lacks, Set<Prerequisites.Place> places)
-            throws IOException {
+    private void appendSettings(Path file, List<Prerequisites.Lack> lacks) throws IOException {
         files.add(
                 appended(
                         file,
                         lacks.stream()
-                                .filter(lack -> places.contains(lack.place()))
+                                .filter(lack -> SETTINGS.contains(lack.place()))
                                 .map(lack -> lack.line() + "   # pgwatchdog: " + lack.reason())
                                 .toList(),
                         file));

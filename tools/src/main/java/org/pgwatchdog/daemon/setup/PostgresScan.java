@@ -31,6 +31,17 @@ final class PostgresScan {
 
     private PostgresScan() {}
 
+    /// The server of a host that must have exactly one.
+    static Server onlyRunning(Path root) throws SetupRefusal, IOException {
+        List<Server> running = running(root);
+        if (running.size() != 1) {
+            throw new SetupRefusal(
+                    "exactly one PostgreSQL server must be running on this host, but there are "
+                            + running.size());
+        }
+        return running.getFirst();
+    }
+
     /// The servers that run.
     ///
     /// @param root the directory of the host's files, `/` for this host

@@ -43,14 +43,15 @@ record ServerCertificate(String certificate, String key) {
     private static final int SERIAL_BITS = 127;
     private static final int PEM_LINE_LENGTH = 64;
 
+    /// @param program the server that presents it
     /// @param names the host names and IP addresses by which clients reach the server. The first is also the subject, which
     ///     must differ between hosts, so that a client can trust the certificates of all of them
-    static ServerCertificate generate(List<String> names) throws IOException {
+    static ServerCertificate generate(String program, List<String> names) throws IOException {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             KeyPair pair = generator.generateKeyPair();
-            TBSCertificate content = content(names, pair);
+            TBSCertificate content = content(program, names, pair);
             Signature signature = Signature.getInstance("SHA256withECDSA");
             signature.initSign(pair.getPrivate());
             signature.update(content.getEncoded());
@@ -65,10 +66,11 @@ record ServerCertificate(String certificate, String key) {
         }
     }
 
-    private static TBSCertificate content(List<String> names, KeyPair pair) throws IOException {
+    private static TBSCertificate content(String program, List<String> names, KeyPair pair)
+            throws IOException {
         X500Name subject =
                 new X500NameBuilder()
-                        .addRDN(BCStyle.CN, "Pgpool-II")
+                        .addRDN(BCStyle.CN, program)
                         .addRDN(BCStyle.DC, names.getFirst())
                         .build();
         ExtensionsGenerator extensions = new ExtensionsGenerator();

@@ -21,6 +21,7 @@ import org.pgwatchdog.daemon.setup.FileChange.Access;
 import org.pgwatchdog.daemon.setup.Host.Pool;
 import org.pgwatchdog.daemon.wiring.OwnAddress;
 import org.pgwatchdog.daemon.wiring.PoolProgram;
+import org.pgwatchdog.session.SessionException;
 
 /// Determines what the service needs to run beside the pgpool of this host, and plans the missing files.
 public final class Setup {
@@ -97,7 +98,7 @@ public final class Setup {
             return join(nodes, node);
         }
         introduce(nodes, node);
-        new VipLines(conf, host, notes).addTo(own, request.vip(), nodes.get(node.id()));
+        new VipLines(conf, host, notes).addTo(own, request, nodes.get(node.id()));
         key(own);
         lines.release(request).ifPresent(notes::add);
         conf.converted().ifPresent(this::convert);
@@ -109,6 +110,8 @@ public final class Setup {
         if (NodeListChange.appliesTo(conf, request)) {
             forPool.putAll(NodeListChange.backendLines(conf, request));
         }
+        PoolAccess rules = new PoolAccess(conf, request, roles, forPool, nodes);
+        rules.choose(replication.isNew(), isPrimary(nodes.get(node.id())));
         roles.passwordFile(secret()).ifPresent(files::add);
         PrimaryFencing fencing = new PrimaryFencing(conf, host, request, notes);
         fencing.addTo(own, nodes.size());
@@ -138,12 +141,14 @@ public final class Setup {
         report.add("");
         poolFiles(result.settings(), login, forPool);
         clientFiles(replication.clients(), nodes.get(node.id()), result.settings());
+        accessFile(rules);
         if (replication.isNew() && host.startsServices()) {
             shutdownUnit = ShutdownUnit.ifDisabled(request);
             restartPoolOnFailure();
         }
         return finish(
                 result,
+                rules,
                 "the configuration of node " + node.id() + " of " + nodes.size() + " is usable");
     }
 
@@ -156,25 +161,41 @@ public final class Setup {
         }
         ClusterSurvey survey = survey(nodes, node);
         Setup standby =
-                new Setup(request.withPrimary(survey.primary()), host, conf.poolFile(), reader);
+                new Setup(
+                        request.withPrimary(survey.primary(), primaryIpOn(survey.primary())),
+                        host,
+                        conf.poolFile(),
+                        reader);
         standby.report.add("the cluster's primary is on " + survey.primary());
         standby.notes.addAll(survey.notes());
         return standby.plan();
     }
 
+    /// The primary address for a joining host: that of `--primary-ip`, or else the one that the cluster has.
+    private Optional<String> primaryIpOn(String primary) throws SetupRefusal, IOException {
+        if (request.primaryIp().isPresent()) {
+            return request.primaryIp();
+        }
+        int port = PostgresScan.onlyRunning(request.root()).port();
+        try {
+            return SharedFiles.readPrimaryIp(primary, port, roles.logins().orElseThrow());
+        } catch (SessionException failed) {
+            throw new SetupRefusal(
+                    "PostgreSQL on "
+                            + primary
+                            + " could not be asked for the cluster's primary address: "
+                            + failed.getMessage());
+        }
+    }
+
     /// All hosts of a cluster that `setup` has created use the same port for PostgreSQL.
     private ClusterSurvey survey(List<String> nodes, OwnNode node)
             throws SetupRefusal, IOException {
-        List<PostgresScan.Server> running = PostgresScan.running(request.root());
-        if (running.size() != 1) {
-            throw new SetupRefusal(
-                    "exactly one PostgreSQL server must be running on this host, but there are "
-                            + running.size());
-        }
+        int port = PostgresScan.onlyRunning(request.root()).port();
         List<String> others = new ArrayList<>(nodes);
         others.remove(node.id());
         return roles.logins()
-                .map(logins -> ClusterSurvey.of(others, running.getFirst().port(), logins))
+                .map(logins -> ClusterSurvey.of(others, port, logins))
                 .orElse(new ClusterSurvey(List.of()));
     }
 
@@ -214,13 +235,14 @@ public final class Setup {
         return login;
     }
 
-    private SetupPlan finish(SettingsResult.Loaded result, String verdict)
+    private SetupPlan finish(SettingsResult.Loaded result, PoolAccess rules, String verdict)
             throws SetupRefusal, IOException {
         PostgresChanges postgres =
-                new PostgresChanges(result.settings(), request, conf.poolFile(), roles);
+                new PostgresChanges(result.settings(), request, conf, roles, rules);
         shutdownUnit.ifPresent(unit -> report.add(unit.report()));
         report.addAll(postgres.report());
         postgres.files().forEach(change -> files.add(namedByConfiguration(change)));
+        files.addAll(postgres.ownFiles());
         if (!result.settings().replication().managed()
                 && needsPromotion(result.settings().bridge())) {
             notes.add(
@@ -263,8 +285,19 @@ public final class Setup {
         report.addAll(clients.report());
         if (request.editsPool()) {
             List<String> names =
-                    Stream.concat(Stream.of(name), settings.vip().delegateIp().stream()).toList();
+                    Stream.of(Optional.of(name), settings.vip().delegateIp(), settings.primaryIp())
+                            .flatMap(Optional::stream)
+                            .toList();
             files.addAll(clients.files(names, secret()));
+        }
+    }
+
+    private void accessFile(PoolAccess rules) {
+        report.addAll(rules.report());
+        if (request.editsPool()) {
+            rules.change().ifPresent(files::add);
+        } else if (rules.change().isPresent()) {
+            poolIsReady = false;
         }
     }
 
@@ -435,6 +468,12 @@ public final class Setup {
                             ? " && pgwatchdog setup --update-roles && systemctl reload " + service
                             : "");
         }
+        if (request.access().updates() && postgres.restarts().isEmpty()) {
+            return "systemctl reload " + service;
+        }
+        if (addsPrimaryAddress() && postgres.restarts().isEmpty()) {
+            return "systemctl restart pgwatchdog   # on one host at a time";
+        }
         if (listChange.isPresent() && postgres.restarts().isEmpty()) {
             Optional<String> command = listChange.get().next(service);
             if (command.isPresent()) {
@@ -457,6 +496,14 @@ public final class Setup {
                 files.add(restart.file());
             }
         }
+    }
+
+    /// Whether a host of an existing cluster gets `primary_ip`, and Pgpool-II needs no change.
+    private boolean addsPrimaryAddress() {
+        return request.primaryIp().isPresent()
+                && !request.primaryIp().equals(conf.text("primary_ip"))
+                && conf.managesReplication()
+                && poolIsReady;
     }
 
     private String poolUnit() {

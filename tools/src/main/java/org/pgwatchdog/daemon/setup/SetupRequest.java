@@ -18,6 +18,8 @@ import java.util.OptionalInt;
 /// @param replication what concerns `manage_replication`
 /// @param joins whether this host joins a running cluster, whose primary has yet to be found
 /// @param witnessStore the witness store of two nodes; empty if the configuration names it, or there is none
+/// @param primaryIp the primary address; empty if the configuration names it, or there is none
+/// @param access what concerns pool_hba.conf
 public record SetupRequest(
         Path root,
         Optional<Path> poolConf,
@@ -29,10 +31,12 @@ public record SetupRequest(
         boolean editsPool,
         ReplicationRequest replication,
         boolean joins,
-        Optional<String> witnessStore) {
+        Optional<String> witnessStore,
+        Optional<String> primaryIp,
+        AccessRequest access) {
 
     /// The request of a joining host after the primary has been found.
-    SetupRequest withPrimary(String host) {
+    SetupRequest withPrimary(String host, Optional<String> primaryAddress) {
         return new SetupRequest(
                 root,
                 poolConf,
@@ -50,7 +54,9 @@ public record SetupRequest(
                         replication.asynchronous(),
                         replication.balancesLoad()),
                 false,
-                witnessStore);
+                witnessStore,
+                primaryAddress,
+                access);
     }
 
     /// Whether the files are those of the running system, so that its servers can be asked.

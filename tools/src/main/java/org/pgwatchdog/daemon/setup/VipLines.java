@@ -13,10 +13,21 @@ import org.pgwatchdog.daemon.setup.Host.Network;
 record VipLines(Configuration conf, Host host, List<String> notes) {
     private static final Pattern DEVICE = Pattern.compile("\\bdev\\s+([^\\s:]+)");
 
-    /// Adds the lines for the address of `--vip`, or else of the configuration.
-    void addTo(OwnFile own, Optional<String> asked, String ownNode) throws SetupRefusal {
+    /// Adds the lines for the addresses of `--vip` and `--primary-ip`, or else of the configuration. Both use the same method.
+    void addTo(OwnFile own, SetupRequest request, String ownNode) throws SetupRefusal {
+        Optional<String> asked = request.vip();
         asked.ifPresent(vip -> own.require("delegate_ip", vip, "the virtual IP, as --vip says"));
-        Optional<String> vip = asked.or(() -> conf.text("delegate_ip"));
+        if (request.primaryIp().isPresent()) {
+            InetAddress _ = address("primary address", request.primaryIp().get());
+            own.require(
+                    "primary_ip",
+                    request.primaryIp().get(),
+                    "the primary address, as --primary-ip says");
+        }
+        Optional<String> vip =
+                asked.or(() -> conf.text("delegate_ip"))
+                        .or(request::primaryIp)
+                        .or(() -> conf.text("primary_ip"));
         if (vip.isEmpty()) {
             notes.add(
                     "there is no virtual IP: clients must find the leader themselves; --vip"
@@ -26,7 +37,7 @@ record VipLines(Configuration conf, Host host, List<String> notes) {
         if (conf.value("vip_method").isPresent() || hasWorkingCommands()) {
             return;
         }
-        InetAddress address = address(vip.get());
+        InetAddress address = address("virtual IP", vip.get());
         Optional<Network> network =
                 host.networks().stream().filter(one -> one.contains(address)).findFirst();
         if (host.isOnEc2()) {
@@ -71,12 +82,14 @@ record VipLines(Configuration conf, Host host, List<String> notes) {
                 || host.networks().stream().anyMatch(one -> one.device().equals(device.group(1)));
     }
 
-    private static InetAddress address(String text) throws SetupRefusal {
+    private static InetAddress address(String kind, String text) throws SetupRefusal {
         try {
             return InetAddress.ofLiteral(text);
         } catch (IllegalArgumentException noAddress) {
             throw new SetupRefusal(
-                    "the virtual IP '"
+                    "the "
+                            + kind
+                            + " '"
                             + text
                             + "' is not an IP address such as 192.0.2.10 or 2001:db8::10");
         }

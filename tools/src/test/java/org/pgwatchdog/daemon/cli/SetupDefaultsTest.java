@@ -26,6 +26,8 @@ class SetupDefaultsTest {
     private static final String TWO = "--nodes=127.0.0.1,192.0.2.8";
     private static final String PRIMARY = "--primary=127.0.0.1";
     private static final String SHUTDOWN_UNIT = "lib/systemd/system/pgwatchdog-shutdown.service";
+    private static final String POOL_RESTART =
+            "etc/systemd/system/pgpool2.service.d/10-pgwatchdog.conf";
     private static final String WANTS = "etc/systemd/system/pgwatchdog.service.wants";
 
     @TempDir Path root;
@@ -49,7 +51,10 @@ class SetupDefaultsTest {
     void newClusterIsSynchronousAndServesLikeOneServer() throws Exception {
         setup(0, THREE, PRIMARY);
 
-        assertThat(own).content().contains("replication_synchronous = on");
+        assertThat(own)
+                .content()
+                .contains("replication_synchronous = on", "bridge_pcp_listen = 'localhost:9897'")
+                .containsPattern("bridge_primary_only = '?on");
         assertThat(pool)
                 .content()
                 .contains(
@@ -57,10 +62,13 @@ class SetupDefaultsTest {
                         "connection_cache = off",
                         "num_init_children = 46",
                         "reserved_connections = 1",
-                        "search_primary_node_timeout = 3",
+                        "search_primary_node_timeout = 1",
                         "ssl_cert = '/etc/pgpool2/pgpool-server.crt'",
                         "enable_pool_hba = on");
-        assertThat(rules).content().contains("hostssl").doesNotContain("trust");
+        assertThat(rules)
+                .content()
+                .containsSubsequence("host all postgres all reject", "hostssl")
+                .doesNotContain("trust");
         assertThat(Files.getPosixFilePermissions(pool.resolveSibling("pgpool-server.key")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         try (InputStream in = Files.newInputStream(pool.resolveSibling("pgpool-server.crt"))) {
@@ -78,6 +86,29 @@ class SetupDefaultsTest {
         assertThat(setup(2, THREE, PRIMARY, "--asynchronous"))
                 .contains("replication_synchronous = off");
         assertThat(setup(2, THREE, PRIMARY, "--load-balance")).contains("load_balance_mode = on");
+    }
+
+    @Test
+    void primaryAddressIsWrittenForANewAndForARunningCluster() {
+        assertThat(setup(2, THREE, PRIMARY, "--primary-ip=pg.example"))
+                .contains("the primary address 'pg.example' is not an IP address");
+        assertThat(
+                        setup(
+                                0,
+                                THREE,
+                                PRIMARY,
+                                "--vip=192.0.2.10",
+                                "--primary-ip=192.0.2.20",
+                                "--dry-run"))
+                .contains("primary_ip = '192.0.2.20'", "vip_method = 'address'");
+        setup(0, THREE, PRIMARY, "--vip=192.0.2.10");
+
+        assertThat(setup(2, "--primary-ip=192.0.2.10"))
+                .contains("also an address of the virtual IP");
+        assertThat(setup(0, "--primary-ip=192.0.2.20"))
+                .contains("next: systemctl restart pgwatchdog");
+
+        assertThat(own).content().contains("primary_ip = '192.0.2.20'");
     }
 
     @Test
@@ -104,6 +135,7 @@ class SetupDefaultsTest {
                         write("lib/systemd/system/postgresql.service", ""));
         assertThat(setup(0, THREE, PRIMARY))
                 .contains("next: systemctl enable postgresql@15-main pgpool2 pgwatchdog &&");
+        assertThat(root.resolve(POOL_RESTART)).content().contains("Restart=on-failure");
 
         assertThat(setup(0, "--dry-run")).contains("systemctl enable pgpool2");
 
@@ -121,7 +153,10 @@ class SetupDefaultsTest {
 
         setup(0, THREE, PRIMARY, "--asynchronous", "--load-balance");
 
-        assertThat(own).content().containsPattern("replication_synchronous = '?off");
+        assertThat(own)
+                .content()
+                .containsPattern("replication_synchronous = '?off")
+                .doesNotContain("bridge_primary_only");
         assertThat(pool).content().contains("load_balance_mode = on", "delay_threshold = 1048576");
     }
 
@@ -192,7 +227,8 @@ class SetupDefaultsTest {
 
         setup(0, THREE, "--manage-replication");
 
-        assertThat(own).content().doesNotContain("replication_synchronous");
+        assertThat(own).content().doesNotContain("replication_synchronous", "bridge_primary_only");
+        assertThat(root.resolve(POOL_RESTART)).doesNotExist();
         assertThat(pool).content().doesNotContain("ssl", "load_balance_mode", "connection_cache");
         assertThat(rules).hasContent(PACKAGED_RULES);
         assertThat(root.resolve(WANTS)).doesNotExist();

@@ -1,0 +1,111 @@
+package org.pgwatchdog.daemon.setup;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.access.PoolRules;
+import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.Prerequisites;
+import org.pgwatchdog.replication.Prerequisites.Lack;
+import org.pgwatchdog.replication.Prerequisites.Place;
+import org.pgwatchdog.replication.ReplicationPlan;
+
+/// What a PostgreSQL server of this host needs so that the right clients can log in, through Pgpool-II and at the primary address.
+final class ClientPrerequisites {
+    private final WatchdogSettings settings;
+    private final ReplicationPlan plan;
+    private final SetupRequest request;
+    private final PoolAccess access;
+    private final Path ownDirectory;
+    private final List<FileChange> files = new ArrayList<>();
+
+    ClientPrerequisites(
+            WatchdogSettings settings,
+            ReplicationPlan plan,
+            SetupRequest request,
+            PoolAccess access,
+            Path ownDirectory) {
+        this.settings = settings;
+        this.plan = plan;
+        this.request = request;
+        this.access = access;
+        this.ownDirectory = ownDirectory;
+    }
+
+    /// Adds what the server lacks. The process must have the privileges of the server's owner.
+    ///
+    /// @return the lines for the report
+    List<String> addTo(List<Lack> lacks, Prerequisites needs, int backend, LocalServer server)
+            throws IOException {
+        List<String> report = new ArrayList<>();
+        boolean isAsked = request.primaryIp().isPresent();
+        boolean opens = isAsked && access.rules().filter(PoolRules::isOfNewCluster).isPresent();
+        if (opens || request.replication().primary().isPresent()) {
+            addRules(lacks, FileChange.read(needs.accessRules()), opens);
+        }
+        if (isAsked && !opens) {
+            report.add(
+                    "note: pg_hba.conf decides who can log in at the primary address, and setup adds no rule for clients to"
+                            + " it; see \"Who can log in\" in clients.md");
+        }
+        if (settings.primaryIp().isPresent()) {
+            var changes = new PrimaryAddressChanges(settings.primaryIp().get(), ownDirectory);
+            changes.look(
+                    server,
+                    plan.members().stream()
+                            .filter(one -> one.backend() == backend)
+                            .findFirst()
+                            .orElseThrow()
+                            .host(),
+                    settings.vip().methods().stream().anyMatch(WatchdogSettings.VipMethod::isAws));
+            for (Lack lack : changes.lacks()) {
+                if (lacks.stream().noneMatch(other -> other.line().equals(lack.line()))) {
+                    lacks.add(lack);
+                }
+            }
+            report.addAll(changes.report());
+            files.addAll(changes.files());
+        }
+        return report;
+    }
+
+    /// The rules are listed in the order of [ServerRules], for an operator who adds them by hand.
+    private void addRules(List<Lack> lacks, String present, boolean opens) {
+        int first = (int) lacks.stream().takeWhile(lack -> lack.place() != Place.ACCESS).count();
+        access.rules()
+                .flatMap(ServerRules::againstSuperusers)
+                .filter(rule -> !ServerRules.isIn(present, rule))
+                .ifPresent(rule -> lacks.add(first, rule));
+        ServerRules.forPrimaryAddress(plan.user()).stream()
+                .filter(rule -> opens && !ServerRules.isIn(present, rule))
+                .forEach(lacks::add);
+    }
+
+    /// The files for PostgreSQL in pgwatchdog's own directory, after [#addTo].
+    List<FileChange> files() {
+        return files;
+    }
+
+    /// This pg_hba.conf with the rules among `lacks`.
+    FileChange withRules(Path file, List<Lack> lacks) throws IOException {
+        String present = FileChange.read(file);
+        String kept =
+                access.withdrawsDefault() ? ServerRules.withoutPrimaryAddress(present) : present;
+        byte[] content = ServerRules.with(kept, lacks).getBytes(StandardCharsets.ISO_8859_1);
+        return new FileChange(file, content, new FileChange.Access.Like(file), true);
+    }
+
+    /// The actions that leave the [SharedFiles] with this server for new hosts, if the options allow it.
+    List<SetupPlan.Action> sharing(LocalServer server) {
+        List<SetupPlan.Action> actions = new ArrayList<>();
+        if (request.replication().editsPostgres() || request.access().updates()) {
+            Path data = server.data().path();
+            access.rules().ifPresent(rules -> actions.add(SharedFiles.storeRules(data, rules)));
+            actions.add(SharedFiles.storePrimaryIp(data, settings.primaryIp()));
+        }
+        return actions;
+    }
+}

@@ -1,0 +1,39 @@
+package org.pgwatchdog.daemon.setup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.pgwatchdog.daemon.access.PoolRules;
+import org.pgwatchdog.replication.Prerequisites.Lack;
+import org.pgwatchdog.replication.Prerequisites.Place;
+
+class ServerRulesTest {
+    private static final String OWN = "local all all peer\r\n";
+
+    @Test
+    void ruleThatIsAddedLaterJoinsItsGroup() {
+        String text = ServerRules.with(OWN, List.of(forHost("10.0.0.1/32")));
+        text = ServerRules.with(text, ServerRules.forPrimaryAddress("pgwatchdog"));
+        Lack superusers =
+                ServerRules.againstSuperusers(PoolRules.ofNewCluster(List.of("postgres", "a b")))
+                        .orElseThrow();
+        List<Lack> later = List.of(forHost("10.0.0.2/32"), superusers);
+        text = ServerRules.with(text, later);
+
+        assertThat(text.lines().map(line -> line.replaceFirst(" *#.*", "")))
+                .containsExactly(
+                        "local all all peer",
+                        "host all postgres,\"a b\" all reject",
+                        "host all all 10.0.0.1/32 scram-sha-256",
+                        "host all all 10.0.0.2/32 scram-sha-256",
+                        "host all pgwatchdog all reject",
+                        "host all all all scram-sha-256");
+        assertThat(ServerRules.with(text, later)).startsWith(OWN).isEqualTo(text);
+        assertThat(ServerRules.withoutPrimaryAddress(text)).hasLineCount(4);
+    }
+
+    private static Lack forHost(String address) {
+        return new Lack(Place.ACCESS, "host all all " + address + " scram-sha-256", "for pgpool");
+    }
+}
