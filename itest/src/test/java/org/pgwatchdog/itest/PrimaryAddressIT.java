@@ -9,6 +9,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,7 @@ import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// `docs/primary-address.md`: the address is added to the README's cluster, and follows its primary through each kind of
-/// change.
+/// change. The drivers of `docs/clients.md` are tried at both addresses, before and after a failover.
 @RequiresSystemd
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(Steps.class)
@@ -45,6 +46,14 @@ class PrimaryAddressIT {
     /// Generous for a busy machine. Without a reset, the client would wait for hours.
     private static final Duration PROMPTLY = Duration.ofSeconds(20);
 
+    /// The features that fail through Pgpool-II 4.3.5, each with its error.
+    private static final Map<String, String> LIMITS_OF_POOL =
+            Map.of(
+                    "psycopg_server_cursor", "unable to get the bind message",
+                    "libpq_channel_binding", "channel binding required but not supported",
+                    "libpq_without_tls", "pool_passwd",
+                    "libpq_client_address", ": f$");
+
     private InstalledCluster cluster;
     private PrimaryAddressWatch watch;
 
@@ -54,17 +63,11 @@ class PrimaryAddressIT {
         cluster.createAsInTheReadme();
         cluster.sql(0, RowWriter.SCHEMA);
         watch = new PrimaryAddressWatch(cluster.network(), ADDRESS);
-        var page = new ManualPage(PAGE);
-        String client = cluster.network().client().address() + "/32";
+        cluster.sql(0, "ALTER USER postgres PASSWORD 'secret'");
+        String commands = new ManualPage(PAGE).blockAfter("Then run these commands on each host");
         for (int id : cluster.backends()) {
-            cluster.type(
-                    id,
-                    page.blockAfter("Add a rule for their network")
-                            .replace("192.0.2.0/24", client));
-            cluster.type(
-                    id,
-                    page.blockAfter("Then run these commands on each host")
-                            .replace("192.0.2.9", ADDRESS));
+            assertThat(cluster.type(id, commands.replace("192.0.2.9", ADDRESS)))
+                    .contains("next: systemctl restart pgwatchdog");
         }
         cluster.awaitCluster(cluster.primary());
     }
@@ -97,7 +100,9 @@ class PrimaryAddressIT {
         assertThat(metrics(primary)).contains("pgwatchdog_primary_address_held 1\n");
         assertThat(metrics(standby)).contains("pgwatchdog_primary_address_held 0\n");
         assertThat(cluster.doctor(standby))
-                .containsPattern("(?i)primary-address +ok +" + ADDRESS + " is on node " + primary);
+                .containsPattern("(?i)primary-address +ok +" + ADDRESS + " is on node " + primary)
+                .containsPattern("\naccess-rules +ok");
+        assertThatDriversWorkAtBothAddresses();
     }
 
     @Test
@@ -189,6 +194,8 @@ class PrimaryAddressIT {
                                 ""));
         cluster.network().heal();
         cluster.awaitCluster(cluster.primary());
+        awaitServerAt(cluster.network().vip(), 9999, cluster.primary());
+        assertThatDriversWorkAtBothAddresses();
     }
 
     @Test
@@ -223,6 +230,19 @@ class PrimaryAddressIT {
 
     @Test
     @Order(6)
+    void joiningHostTakesTheAddressOver() {
+        int standby = othersThan(cluster.primary()).getFirst();
+        String file = "/etc/pgwatchdog/pgwatchdog.conf";
+        cluster.sh(standby, "cp %1$s /tmp/kept; sed -i /^primary_ip/d %1$s".formatted(file));
+
+        String plan = cluster.type(standby, "pgwatchdog setup --join --dry-run");
+
+        cluster.sh(standby, "cp /tmp/kept " + file);
+        assertThat(plan).contains("primary_ip = '" + ADDRESS + "'");
+    }
+
+    @Test
+    @Order(7)
     void addressOfAKilledDaemonIsRemovedAndReturns() {
         int primary = cluster.primary();
         awaitAddressAt(primary);
@@ -232,6 +252,36 @@ class PrimaryAddressIT {
 
         Await.untilTrue("the removal", PROMPTLY, () -> !watch.holders().contains(primary));
         awaitAddressAt(soleHolder("the primary address", watch::holders));
+    }
+
+    /// The table of `docs/clients.md`. Both addresses are tried at the same time.
+    private void assertThatDriversWorkAtBothAddresses() {
+        Drivers direct = drivers(ADDRESS, 5432, "/etc/pgwatchdog/postgresql-server.crt");
+        Drivers pooled = drivers(cluster.network().vip(), 9999, "/etc/pgpool2/pgpool-server.crt");
+        var atAddress = CompletableFuture.supplyAsync(direct::results, Thread.ofPlatform()::start);
+        Map<String, String> throughPool = pooled.results();
+
+        assertThat(atAddress.join())
+                .containsOnlyKeys(throughPool.keySet())
+                .allSatisfy(
+                        (feature, result) -> assertThat(result).as(feature).isEqualTo(Drivers.OK));
+        assertThat(throughPool)
+                .containsKeys(LIMITS_OF_POOL.keySet().toArray(String[]::new))
+                .allSatisfy((feature, result) ->
+                        assertThat(result)
+                                .as(feature)
+                                .containsPattern(LIMITS_OF_POOL.getOrDefault(feature, "^ok$")));
+        assertThat(direct.psql("user=postgres", "true")).contains("pg_hba.conf rejects");
+        assertThat(direct.psql("user=pgwatchdog", "true")).contains("pg_hba.conf rejects");
+        assertThat(pooled.psql("user=postgres", "true")).contains("no pool_hba.conf entry");
+    }
+
+    private Drivers drivers(String address, int port, String certificate) {
+        String roots =
+                cluster.backends().stream()
+                        .map(id -> cluster.sh(id, "cat " + certificate))
+                        .collect(Collectors.joining());
+        return new Drivers(cluster.network().client(), address, port, roots);
     }
 
     private void signalDaemon(int id, String signal) {
