@@ -133,6 +133,12 @@ final class PatroniCluster implements Product {
         return CONTROL + "switchover --force --candidate " + Site.name(successor);
     }
 
+    /// Its pg_hba.conf admits every client from the start.
+    @Override
+    public Optional<String> openAllWays(Site site) {
+        return Optional.empty();
+    }
+
     @Override
     public List<String> units() {
         return List.of("patroni", "etcd");

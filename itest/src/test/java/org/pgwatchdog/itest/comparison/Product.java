@@ -17,6 +17,11 @@ interface Product {
     /// The command that moves the primary to this host.
     String switchover(int successor);
 
+    /// Lets the application log in without TLS, at the virtual IP and at each server.
+    ///
+    /// @return the further address that leads to the primary without a proxy, if the product has one
+    Optional<String> openAllWays(Site site);
+
     /// The systemd units whose idle cost is measured.
     List<String> units();
 }

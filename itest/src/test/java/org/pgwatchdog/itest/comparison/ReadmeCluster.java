@@ -12,6 +12,7 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 /// @param isSynchronous if false, `setup` gets the option `--asynchronous`
 record ReadmeCluster(Path deb, boolean isSynchronous) implements Product {
     private static final String SETUP = "pgwatchdog setup ";
+    private static final String PRIMARY_ADDRESS = "10.77.0.99";
 
     @Override
     public void install(Site site, int host) {
@@ -44,6 +45,22 @@ record ReadmeCluster(Path deb, boolean isSynchronous) implements Product {
     @Override
     public String switchover(int successor) {
         return "pgwatchdog database switchover --to " + successor;
+    }
+
+    @Override
+    public Optional<String> openAllWays(Site site) {
+        String addAddress =
+                new ManualPage("primary-address.md")
+                        .blockAfter("Then run these commands on each host")
+                        .replace("192.0.2.9", PRIMARY_ADDRESS);
+        String addPassword =
+                "echo %s:TEXT%s >>/etc/pgpool2/pool_passwd; systemctl reload pgpool2\n"
+                        .formatted(Site.APP, Site.PASSWORD);
+        for (int host : Site.ALL) {
+            site.shell(host, addPassword + addAddress);
+            site.awaitHealth();
+        }
+        return Optional.of(PRIMARY_ADDRESS);
     }
 
     @Override

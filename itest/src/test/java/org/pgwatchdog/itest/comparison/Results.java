@@ -77,6 +77,9 @@ record Results(Path file) {
         if (count == 0) {
             return failures;
         }
+        if (Double.isNaN(values[0])) {
+            return "does not apply";
+        }
         double median = (values[(count - 1) / 2] + values[count / 2]) / 2;
         String format = "%." + row.figures().get(figure).decimals() + "f";
         Object[] texts =

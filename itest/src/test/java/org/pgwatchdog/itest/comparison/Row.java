@@ -25,7 +25,9 @@ enum Row {
     POWER_WITHOUT_PRIMARY("the same, but the primary's host stays off", Figure.PAUSE, Figure.LOST),
     LOST_ROWS("partition in which clients still reach the primary", Figure.LOST),
     REBOOT_STANDBY("a standby's host reboots", Figure.REFUSED, Figure.PAUSE),
-    REBOOT_VIP("the host with the virtual IP reboots", Figure.REFUSED, Figure.PAUSE);
+    REBOOT_VIP("the host with the virtual IP reboots", Figure.REFUSED, Figure.PAUSE),
+    /// The last one, because it changes the cluster's configuration.
+    THROUGHPUT("share of a direct connection", Throughput.figures());
 
     /// @param decimals how many the table shows
     record Figure(String name, int decimals) {
@@ -72,6 +74,7 @@ enum Row {
             case LOST_ROWS -> faults.partitionWithClients();
             case REBOOT_STANDBY -> faults.rebootOfStandby();
             case REBOOT_VIP -> faults.reboot(site.vipHolder());
+            case THROUGHPUT -> new Throughput(site, primary).shares();
         };
     }
 }

@@ -54,12 +54,17 @@ record Workloads(Site site) {
     }
 
     private String pgbench(String... options) {
+        return pgbenchAt(site.network().vip(), Site.PORT, "require", List.of(options));
+    }
+
+    /// Returns the report of pgbench.
+    String pgbenchAt(String address, int port, String sslMode, List<String> options) {
         Map<String, String> login =
                 Map.of(
                         "PGHOST",
-                        site.network().vip(),
+                        address,
                         "PGPORT",
-                        Integer.toString(Site.PORT),
+                        Integer.toString(port),
                         "PGUSER",
                         Site.APP,
                         "PGDATABASE",
@@ -67,12 +72,12 @@ record Workloads(Site site) {
                         "PGPASSWORD",
                         Site.PASSWORD,
                         "PGSSLMODE",
-                        "require");
-        String[] words = Command.joined(List.of(PGBENCH), List.of(options)).toArray(String[]::new);
+                        sslMode);
+        String[] words = Command.joined(List.of(PGBENCH), options).toArray(String[]::new);
         return site.network().client().run(Site.PATIENCE, login, words).orThrow().output();
     }
 
-    private static double number(String report, String name) {
+    static double number(String report, String name) {
         Matcher line = Pattern.compile("(?m)^" + name + " = ([0-9.]+)").matcher(report);
         if (!line.find()) {
             throw new IllegalStateException("pgbench has not reported " + name + ":\n" + report);
