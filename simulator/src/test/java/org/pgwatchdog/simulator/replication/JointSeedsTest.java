@@ -58,21 +58,20 @@ final class JointSeedsTest {
         assertThat(new JointRun(104, Mutant.NONE).withPrimaryOnly().run()).isEmpty();
     }
 
-    /// With two hosts and a witness store, node 0 is down during a failover, and later leads alone with its old backend status. When the
-    /// other host returns, the status names a primary that has been replaced.
+    /// With two hosts and a witness store, an outdated backend status names a primary that has been replaced.
     @Test
     void aReplacedPrimaryInAnOutdatedStatusIsDetached() {
-        JointRun run = new JointRun(201, Mutant.NONE);
+        JointRun run = new JointRun(677, Mutant.NONE);
         assertThat(run.run()).isEmpty();
         assertThat(run.world.story).anyMatch(line -> line.contains("keeper 0: DETACH as PRIMARY"));
     }
 
-    /// These seeds have rare situations. In 677, 953, 1116 and 1701, an outdated backend status names a replaced primary. In 800, 852,
+    /// These seeds have rare situations. In 201, 953, 1116 and 1701, an outdated backend status names a replaced primary. In 800, 852,
     /// 1626 and 1870, a lost successor returns with a timeline of its own. In 934, the only standby is detached but healthy.
     /// In 584, the successor is set back to before its promotion, and the replaced primary returns. In 706, 1558 and 1713,
     /// Pgpool-II carries out a request of a daemon that has been killed since.
     @ParameterizedTest
-    @ValueSource(longs = {677, 953, 1116, 1701, 800, 852, 1626, 1870, 934, 584, 706, 1558, 1713})
+    @ValueSource(longs = {201, 953, 1116, 1701, 800, 852, 1626, 1870, 934, 584, 706, 1558, 1713})
     void allPromisesHoldInRareSituations(long seed) {
         assertThat(new JointRun(seed, Mutant.NONE).run()).as(COMMAND, seed).isEmpty();
     }
