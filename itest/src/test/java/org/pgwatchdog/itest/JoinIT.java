@@ -14,6 +14,7 @@ import org.pgwatchdog.itest.cluster.Measurements;
 import org.pgwatchdog.itest.cluster.Mix;
 import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.RunningCluster;
+import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
 
 /// Nodes come to a cluster that is already there, go, and come back.
@@ -45,6 +46,11 @@ class JoinIT extends OwnClusterScenario {
             standby.losePower();
             standby.start();
             keepsLeading(leader);
+            if (standby.kind() == NodeKind.NATIVE) {
+                // Its heartbeats resume late, so a built-in leader can still declare it lost.
+                Await.elapse(Duration.ofSeconds(cluster.timings().deadtime()));
+                keepsLeading(leader);
+            }
         }
         assertThat(cluster.watch().longestOverlap()).as(Safety.ONE_HOLDER).isZero();
         assertThat(cluster.probe().longestOutage()).isLessThan(HICCUP);
