@@ -12,6 +12,7 @@ pgwatchdog() {
         report=$(command pgwatchdog "$@" 2>&1) || code=$?
         case $report in
             *'no result within'* | *'timed out after'* | *'does not answer in time'* | *'was not answered'*) sleep 3 ;;
+            *'the time limit was reached'*) sleep 3 ;;
             *) break ;;
         esac
     done
