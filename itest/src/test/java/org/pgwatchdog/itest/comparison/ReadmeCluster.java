@@ -56,8 +56,12 @@ record ReadmeCluster(Path deb, boolean isSynchronous) implements Product {
         String addPassword =
                 "echo %s:TEXT%s >>/etc/pgpool2/pool_passwd; systemctl reload pgpool2\n"
                         .formatted(Site.APP, Site.PASSWORD);
+        // The cluster is not healthy while the hosts have different passwords.
         for (int host : Site.ALL) {
-            site.shell(host, addPassword + addAddress);
+            site.shell(host, addPassword);
+        }
+        for (int host : Site.ALL) {
+            site.shell(host, addAddress);
             site.awaitHealth();
         }
         return Optional.of(PRIMARY_ADDRESS);
