@@ -15,6 +15,9 @@ import org.pgwatchdog.vip.linux.LocalAddress;
 /// Duplicate address detection for the virtual IP: finds the other machines on its network that answer ARP for an
 /// address. A probe claims no address and changes nothing on this host. Thread-safe.
 public final class ArpProbe {
+    /// How long replies are collected after each probe if all machines must be found.
+    private static final Duration THOROUGH = Duration.ofMillis(250);
+
     /// Long enough for a reply on a local network, where the kernel of the other machine answers.
     private static final Duration QUICK = Duration.ofMillis(50);
 
@@ -32,7 +35,7 @@ public final class ArpProbe {
     /// @param vip the virtual IP, which selects the interface
     /// @throws IOException if no interface with ARP is on the virtual IP's network, or if CAP_NET_RAW is missing
     public static Set<String> repliers(Inet4Address vip, Inet4Address target) throws IOException {
-        return repliers(vip, target, ArpExchange.WAIT);
+        return repliers(vip, target, THOROUGH);
     }
 
     private static Set<String> repliers(Inet4Address vip, Inet4Address target, Duration wait)

@@ -12,9 +12,6 @@ public final class ArpExchange {
     /// A probe is repeated because a frame can be lost.
     private static final int PROBES = 2;
 
-    /// How long replies are collected after each probe, unless the caller chooses a time.
-    public static final Duration WAIT = Duration.ofMillis(250);
-
     /// The maximum number of MAC addresses in a result. Further ones are ignored.
     private static final int REPLIERS_MAX = 16;
 
@@ -23,11 +20,7 @@ public final class ArpExchange {
     /// The MAC addresses that reply, such as `02:00:00:00:00:01`.
     ///
     /// @param link one with [Link#hasNeighbours()]
-    public static Set<String> repliers(Link link, Inet4Address address) throws IOException {
-        return repliers(link, address, WAIT);
-    }
-
-    /// The same, but collects replies for `wait` after each probe.
+    /// @param wait how long replies are collected after each probe
     public static Set<String> repliers(Link link, Inet4Address address, Duration wait)
             throws IOException {
         byte[] ipv4 = address.getAddress();
