@@ -10,7 +10,7 @@ import org.pgwatchdog.core.model.MonotonicTime;
 
 /// Chooses the changes with which the local Pgpool-II has only the cluster's primary attached (`bridge_primary_only`).
 ///
-/// A Pgpool-II with one backend sends all clients there, even if it is in recovery, and it serves nobody while it searches for a
+/// A Pgpool-II with one backend sends all clients there, even if it is in recovery, and it serves no clients while it searches for a
 /// primary. Therefore a backend is attached only if the cluster has just made it the primary, or after it has been asked for its role.
 /// Without such a backend, Pgpool-II has none, and refuses its clients.
 final class PrimaryOnlyPlan {
@@ -142,7 +142,7 @@ final class PrimaryOnlyPlan {
         return needed;
     }
 
-    /// While the cluster has no primary, Pgpool-II keeps the one that it has found, unless the cluster has given that one up.
+    /// While the cluster has no primary, Pgpool-II keeps its current primary, unless the cluster has detached or is replacing it.
     private boolean isKept(PoolView view, int id) {
         return primary == NONE
                 ? id == view.primary() && state.backends().isUp(id) && id != state.replaced()
