@@ -1,12 +1,9 @@
 package org.pgwatchdog.core.cluster;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.GuardedDatabases;
 import org.pgwatchdog.core.message.PrimaryPermit;
@@ -16,7 +13,6 @@ import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
-import org.pgwatchdog.core.model.WatchdogState;
 
 /// The leader's side of primary fencing (docs/safety.md, "Fencing of the primary"). A *permit* is a time-limited permission to
 /// accept writes. This class decides which backend gets one, tracks when each node's permit expires, and determines
@@ -50,6 +46,7 @@ public final class PrimaryPermits {
     private static final int NONE = -1;
 
     private final ClusterState cluster;
+    private final ReportedPrimaries reports;
     private final TreeMap<NodeId, Grant> grants = new TreeMap<>();
 
     /// The time by which all permits of earlier leaders have expired.
@@ -90,6 +87,7 @@ public final class PrimaryPermits {
 
     PrimaryPermits(ClusterState cluster) {
         this.cluster = cluster;
+        this.reports = new ReportedPrimaries(cluster);
     }
 
     /// What the leader knows about the permit of one node.
@@ -158,7 +156,7 @@ public final class PrimaryPermits {
     public void tick(boolean asked, boolean known) {
         // Without a lease, another leader may be making these decisions.
         boolean decides = cluster.leadsLocally() && (!isLimited() || cluster.lease().permits());
-        if (!decides || everywhere().isEmpty() || cluster.witness().holdsBack()) {
+        if (!decides || reports.current().isEmpty() || cluster.witness().holdsBack()) {
             return;
         }
         certain = known;
@@ -176,9 +174,9 @@ public final class PrimaryPermits {
             return;
         }
         int primary = primary();
-        boolean named = certain && replaced == NONE && isPrimarySomewhere(primary);
-        PrimaryRole latest = latest(true);
-        if (named && !isOutdated(primary)) {
+        boolean named = certain && replaced == NONE && reports.runsAsPrimary(primary);
+        PrimaryRole latest = reports.latestRunningBesides(replaced);
+        if (named && !reports.isOutdated(primary)) {
             if (holder == primary || (holder == NONE ? !mayHaveRival(primary) : isOver(holder))) {
                 holder = primary;
             }
@@ -207,7 +205,7 @@ public final class PrimaryPermits {
                 && replaced == NONE
                 && holder != NONE
                 && holder != primary()
-                && !isPrimarySomewhere(holder)
+                && !reports.runsAsPrimary(holder)
                 && mayTakeOver(role);
     }
 
@@ -223,21 +221,16 @@ public final class PrimaryPermits {
     /// expired.
     private boolean mayHaveRival(int backend) {
         return !cluster.rules().isPermitOver(cluster.now(), earlierEnd)
-                && Stream.concat(
-                                cluster.guard().report().stream(),
-                                cluster.remotes().stream()
-                                        .flatMap(node -> node.databases().stream()))
-                        .flatMap(said -> said.primaries().stream())
-                        .anyMatch(role -> role.backend() != backend);
+                && reports.showAnotherPrimary(backend);
     }
 
     /// Whether this backend is the holder and remains the holder. It does not remain the holder if the cluster's
     /// primary is another backend that was promoted later. For example, the holder A on timeline 1 loses its permit
     /// when the cluster's primary is B on timeline 2.
     private boolean staysHolder(int backend) {
-        PrimaryRole latest = latest(false);
+        PrimaryRole latest = reports.latest();
         boolean superseded =
-                certain && latest != null && latest.backend() == primary() && isOutdated(backend);
+                certain && latest != null && latest.backend() == primary() && reports.isOutdated(backend);
         return backend == holder && !superseded;
     }
 
@@ -248,58 +241,9 @@ public final class PrimaryPermits {
     /// because it lacks the commits of B.
     private boolean mayTakeOver(PrimaryRole role) {
         boolean open = replaced == NONE && (!certain || primary() == NONE);
-        return !isOutdated(role.backend())
-                && !isBehindAbsent(role)
+        return !reports.isOutdated(role.backend())
+                && !reports.isBehindAbsent(role)
                 && (isAttached(role.backend()) || open);
-    }
-
-    /// Whether a node that is now absent has reported a primary on a later timeline.
-    ///
-    /// For example, A runs as a primary on timeline 1. The host of B reported B on timeline 2 and then became
-    /// unreachable. If A became the holder, everything that was written to B would be lost.
-    private boolean isBehindAbsent(PrimaryRole role) {
-        return cluster.remotes().stream()
-                .filter(node -> !isPresent(node))
-                .flatMap(node -> node.databases().stream())
-                .flatMap(said -> Stream.concat(said.primaries().stream(), said.held().stream()))
-                .anyMatch(other -> other.timeline() > role.timeline());
-    }
-
-    /// Returns the primary with the highest timeline, which is the one that was promoted last; null if there is none.
-    ///
-    /// @param running true to consider only running primaries, except the one that is being replaced; false to consider
-    ///     all running primaries and those that are held back
-    private @Nullable PrimaryRole latest(boolean running) {
-        PrimaryRole latest = null;
-        for (GuardedDatabases each : everywhere()) {
-            List<PrimaryRole> roles = new ArrayList<>(each.primaries());
-            if (!running) {
-                roles.addAll(each.held());
-            }
-            for (PrimaryRole role : roles) {
-                boolean counts = !running || role.backend() != replaced;
-                if (counts && (latest == null || latest.timeline() < role.timeline())) {
-                    latest = role;
-                }
-            }
-        }
-        return latest;
-    }
-
-    /// Whether another backend was promoted after this one, even if that backend is not running now. For example, A on
-    /// timeline 1 is outdated if B is held back on timeline 2, because B may have commits that A lacks.
-    ///
-    /// The result is false if the timeline of this backend is unknown, because a new leader receives messages from some
-    /// nodes before they have joined it.
-    private boolean isOutdated(int backend) {
-        PrimaryRole latest = latest(false);
-        int own = 0;
-        for (GuardedDatabases each : everywhere()) {
-            for (PrimaryRole role : each.primaries()) {
-                own = role.backend() == backend ? role.timeline() : own;
-            }
-        }
-        return own > 0 && latest != null && own < latest.timeline();
     }
 
     // Granting.
@@ -367,9 +311,9 @@ public final class PrimaryPermits {
             return staysHolder(backend);
         }
         if (replaced != NONE) {
-            return isReplaceable() && isAttached(backend) && !isPrimarySomewhere(backend);
+            return isReplaceable() && isAttached(backend) && !reports.runsAsPrimary(backend);
         }
-        return certain && backend == primary() && !isPrimarySomewhere(backend);
+        return certain && backend == primary() && !reports.runsAsPrimary(backend);
     }
 
     /// Returns the backends that a node must stop: the primary that is being replaced, and outdated or detached
@@ -384,10 +328,10 @@ public final class PrimaryPermits {
         if (replaced != NONE) {
             return said.get().guarded().stream().filter(id -> id == replaced).toList();
         }
-        boolean sure = holder != NONE && isPrimarySomewhere(holder);
+        boolean sure = holder != NONE && reports.runsAsPrimary(holder);
         return said.get().primaries().stream()
                 .map(PrimaryRole::backend)
-                .filter(id -> !staysHolder(id) && (isOutdated(id) || (sure && !isAttached(id))))
+                .filter(id -> !staysHolder(id) && (reports.isOutdated(id) || (sure && !isAttached(id))))
                 .toList();
     }
 
@@ -409,12 +353,12 @@ public final class PrimaryPermits {
         boolean vacant =
                 replaced == NONE
                         && cluster.lease().permits()
-                        && everywhere().stream()
+                        && reports.current().stream()
                                 .flatMap(each -> each.primaries().stream())
-                                .allMatch(role -> isOutdated(role.backend()))
-                        && areAllThere();
+                                .allMatch(role -> reports.isOutdated(role.backend()))
+                        && reports.areAllPresent();
         vacantSince = vacant ? vacantSince.earlierOf(cluster.now()) : MonotonicTime.NEVER;
-        PrimaryRole last = latest(false);
+        PrimaryRole last = reports.latest();
         if (last == null
                 || !vacant
                 || cluster.now().since(vacantSince).compareTo(VACANCY_MIN) < 0
@@ -438,27 +382,6 @@ public final class PrimaryPermits {
 
     // What is known of the databases.
 
-    private List<GuardedDatabases> everywhere() {
-        List<GuardedDatabases> all = new ArrayList<>();
-        cluster.guard().report().ifPresent(all::add);
-        for (RemoteNode node : cluster.remotes()) {
-            if (isPresent(node)) {
-                node.databases().ifPresent(all::add);
-            }
-        }
-        return all;
-    }
-
-    private boolean areAllThere() {
-        return cluster.remotes().stream().allMatch(this::isPresent);
-    }
-
-    private boolean isPresent(RemoteNode node) {
-        return node.isReachable()
-                && node.state() == WatchdogState.STANDBY
-                && cluster.standbys().contains(node.id());
-    }
-
     private int primary() {
         return Math.max(cluster.primary(), NONE);
     }
@@ -471,18 +394,9 @@ public final class PrimaryPermits {
                 .isPresent();
     }
 
-    private boolean isPrimarySomewhere(int backend) {
-        return everywhere().stream().anyMatch(each -> each.hasPrimary(backend));
-    }
-
     /// Whether the database accepts writes, or may do so.
     private boolean mayWrite(int backend) {
-        return isPrimarySomewhere(backend) || (isAway(backend) && !isOver(backend));
-    }
-
-    /// Whether no node that is present guards the database.
-    private boolean isAway(int backend) {
-        return everywhere().stream().noneMatch(each -> each.guarded().contains(backend));
+        return reports.runsAsPrimary(backend) || (reports.isUnguarded(backend) && !isOver(backend));
     }
 
     // Replacing the primary.
@@ -522,7 +436,7 @@ public final class PrimaryPermits {
             replaced = old;
             noteReplaced();
             since = cluster.now();
-            orderly = request.has(FailoverRequest.CONFIRMED) && isPrimarySomewhere(old);
+            orderly = request.has(FailoverRequest.CONFIRMED) && reports.runsAsPrimary(old);
             cluster.lease().askSoon();
         }
         boolean replaceable = isReplaceable();
@@ -538,12 +452,12 @@ public final class PrimaryPermits {
     private void noteReplaced() {
         replacedUntil = permittedUntil(replaced);
         successorsTold = false;
-        heldBefore = isLimited() && everywhere().stream().anyMatch(each -> each.holds(replaced));
+        heldBefore = isLimited() && reports.current().stream().anyMatch(each -> each.holds(replaced));
     }
 
     private boolean isReplaceable() {
         return isOver(replaced)
-                && (!isLimited() || everywhere().isEmpty() || isNobodyPermittedBut(holder));
+                && (!isLimited() || reports.current().isEmpty() || isNobodyPermittedBut(holder));
     }
 
     /// The failover has ended.
@@ -561,7 +475,7 @@ public final class PrimaryPermits {
     /// For example, if the host of A is present, its report that it holds A back is normally the proof. If the host is
     /// absent, A may still be accepting writes, and only the expiry of its permit is proof.
     private boolean isOver(int backend) {
-        for (GuardedDatabases each : everywhere()) {
+        for (GuardedDatabases each : reports.current()) {
             if (each.guarded().contains(backend)) {
                 return backend == replaced
                         ? (each.holds(backend) && !heldBefore) || (!isStopping() && hasLapsed())
@@ -570,7 +484,7 @@ public final class PrimaryPermits {
         }
         return !isLimited()
                 || cluster.remotes().stream()
-                        .filter(node -> !isPresent(node))
+                        .filter(node -> !reports.isPresent(node))
                         .filter(node -> isGuardOf(node, backend))
                         .allMatch(node -> isPermitOver(node.id()));
     }
@@ -589,7 +503,7 @@ public final class PrimaryPermits {
         boolean awaited =
                 cluster.remotes().stream()
                         .anyMatch(node ->
-                                !isPresent(node)
+                                !reports.isPresent(node)
                                         && !isPermitOver(node.id())
                                         && !isGuardOf(node, backend));
         boolean another = holder != NONE && holder != backend && !isOver(holder);
