@@ -35,6 +35,11 @@ final class HostRequirements {
               (SELECT FROM pg_depend WHERE refclassid = 'pg_collation'::regclass AND refobjid = c.oid)\
             """;
 
+    // The constant columns tell the results of a batch apart.
+    private static final String AVAILABLE = "SELECT name, 1, 1 FROM pg_available_extensions";
+    private static final String LIBDIR =
+            "SELECT setting, 1, 1, 1 FROM pg_config WHERE name = 'PKGLIBDIR'";
+
     /// `pg_collation` lists only the locales that existed at the time of `initdb`, so the server tries each one in
     /// the custom parameter `pgwatchdog.locales`.
     private static final String MISSING_LOCALES =
@@ -155,16 +160,23 @@ final class HostRequirements {
     ///
     /// @param local a superuser's sessions with the server of this host
     List<Difference> missingSoftware(Source local, SettingComparison settings) throws IOException {
-        List<Difference> found = new ArrayList<>(missingLibraries(local, settings));
-        found.addAll(missingExtensions(local, settings.primary().version()));
-        found.addAll(missingLocales(local, settings));
+        Map<String, String> uses = localeUses(settings.primary());
+        String locales =
+                "SET pgwatchdog.locales = "
+                        + Sql.literal(String.join("\n", uses.keySet()))
+                        + ";\n"
+                        + MISSING_LOCALES;
+        Source answers = local.batch(LIBDIR, AVAILABLE, locales);
+        List<Difference> found = new ArrayList<>(missingLibraries(answers, settings));
+        found.addAll(missingExtensions(answers, settings.primary().version()));
+        found.addAll(missingLocales(names(answers.rows(2, locales)), uses, settings));
         return found;
     }
 
     /// The extensions that this host lacks for this major version.
     List<Difference> missingExtensions(Source local, int version) throws IOException {
         List<Difference> found = new ArrayList<>();
-        Set<String> available = names(local, "SELECT name, 1 FROM pg_available_extensions");
+        Set<String> available = names(local.rows(3, AVAILABLE));
         extensions.forEach((name, database) -> {
             if (!available.contains(name)) {
                 found.add(
@@ -178,17 +190,13 @@ final class HostRequirements {
         return found;
     }
 
-    private static Set<String> names(Source server, String query) throws IOException {
-        return server.rows(2, query).stream()
-                .map(List::getFirst)
-                .collect(Collectors.toCollection(TreeSet::new));
+    private static Set<String> names(List<List<String>> rows) {
+        return rows.stream().map(List::getFirst).collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static List<Difference> missingLibraries(Source local, SettingComparison settings)
             throws IOException {
-        String libdir =
-                local.row(2, "SELECT setting, 1 FROM pg_config WHERE name = 'PKGLIBDIR'")
-                        .getFirst();
+        String libdir = local.row(4, LIBDIR).getFirst();
         List<Difference> found = new ArrayList<>();
         for (String parameter : PRELOADS) {
             for (String library : libraries(settings.primary().value(parameter))) {
@@ -234,27 +242,27 @@ final class HostRequirements {
                 .anyMatch(name -> Files.isRegularFile(data.resolve(name)));
     }
 
-    private List<Difference> missingLocales(Source local, SettingComparison settings)
-            throws IOException {
+    /// What needs each locale.
+    private Map<String, String> localeUses(ServerProfile primary) {
         Map<String, String> uses = new TreeMap<>();
-        Set<String> essential = new TreeSet<>(databaseLocales.keySet());
         databaseLocales.forEach((locale, name) -> uses.put(locale, "the database " + name));
         for (String parameter : LOCALE_SETTINGS) {
-            String locale = settings.primary().value(parameter);
-            uses.putIfAbsent(locale, "the primary's " + parameter);
-            if (settings.isCopied(parameter)) {
-                essential.add(locale);
-            }
+            uses.putIfAbsent(primary.value(parameter), "the primary's " + parameter);
         }
         collationLocales.forEach(
                 (locale, name) -> uses.putIfAbsent(locale, "a collation in the database " + name));
         uses.remove("");
-        String query =
-                "SET pgwatchdog.locales = "
-                        + Sql.literal(String.join("\n", uses.keySet()))
-                        + ";\n"
-                        + MISSING_LOCALES;
-        return names(local, query).stream()
+        return uses;
+    }
+
+    private List<Difference> missingLocales(
+            Set<String> missing, Map<String, String> uses, SettingComparison settings) {
+        Set<String> essential = new TreeSet<>(databaseLocales.keySet());
+        LOCALE_SETTINGS.stream()
+                .filter(settings::isCopied)
+                .map(settings.primary()::value)
+                .forEach(essential::add);
+        return missing.stream()
                 .map(locale ->
                         Difference.of(
                                 essential.contains(locale),

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.rules.SynchronousStandbys;
 
@@ -30,6 +31,7 @@ public final class Prerequisites {
                     "wal_keep_size",
                     "wal_keep_segments",
                     "synchronous_standby_names",
+                    "tcp_keepalives_idle",
                     "config_file",
                     "hba_file");
 
@@ -77,14 +79,23 @@ public final class Prerequisites {
     /// @param reason what needs it
     public record Lack(Place place, String line, String reason) {}
 
+    /// @param condition an SQL expression that is true unless the server has this lack
+    private record Requirement(String condition, Lack lack) {
+        Requirement(String condition, Place place, String line, String reason) {
+            this(condition, new Lack(place, line, reason));
+        }
+    }
+
     /// @throws IOException if the server does not run, or does not let its owner in
     public Prerequisites(ReplicationPlan plan, int backend, LocalServer server) throws IOException {
         this.plan = plan;
         this.backend = backend;
         this.server = server;
         String names = SETTINGS.stream().map(Sql::literal).collect(Collectors.joining(", "));
+        // Over a Unix-domain socket, the column "setting" is always zero for tcp_keepalives_idle.
+        String value = "CASE name WHEN 'tcp_keepalives_idle' THEN reset_val ELSE setting END";
         for (List<String> row :
-                ask("SELECT name, setting FROM pg_settings WHERE name IN (" + names + ")")) {
+                ask("SELECT name, " + value + " FROM pg_settings WHERE name IN (" + names + ")")) {
             settings.put(row.getFirst(), row.getLast());
         }
     }
@@ -136,10 +147,7 @@ public final class Prerequisites {
 
     /// Whether `replication_user` may do by SQL what a pgwatchdog beside a database would.
     public boolean isSuperuser() throws IOException {
-        return isTrue(
-                "EXISTS (SELECT FROM pg_roles WHERE rolsuper AND rolname = "
-                        + Sql.literal(plan.user())
-                        + ")");
+        return isTrue(userHas("rolsuper"));
     }
 
     /// All that it lacks.
@@ -154,20 +162,9 @@ public final class Prerequisites {
                             "older versions keep a standby's settings in recovery.conf"));
         }
         List<Lack> lacks = new ArrayList<>(ofSettings());
-        lacks.addAll(ofAccess(everybody));
-        lacks.addAll(ofRole());
-        if (isTrue(
-                "EXISTS (SELECT FROM pg_roles WHERE NOT has_database_privilege(oid, 'postgres', 'CONNECT') AND rolname = "
-                        + Sql.literal(plan.user())
-                        + ")")) {
-            lacks.add(
-                    new Lack(
-                            Place.ROLE,
-                            "GRANT CONNECT ON DATABASE postgres TO "
-                                    + identifier(plan.user())
-                                    + ";",
-                            "for pg_rewind"));
-        }
+        List<Requirement> requirements = new ArrayList<>(ofAccess(everybody));
+        requirements.addAll(ofRole());
+        lacks.addAll(unmet(requirements));
         SynchronousStandbys synchronous =
                 SynchronousStandbys.of(setting("synchronous_standby_names"));
         List<String> others =
@@ -186,15 +183,26 @@ public final class Prerequisites {
         return lacks;
     }
 
+    /// Evaluates all conditions with one run of `psql`.
+    private List<Lack> unmet(List<Requirement> requirements) throws IOException {
+        List<List<String>> met =
+                ask(
+                        IntStream.range(0, requirements.size())
+                                .mapToObj(i ->
+                                        "SELECT 'met', "
+                                                + i
+                                                + " WHERE "
+                                                + requirements.get(i).condition())
+                                .collect(Collectors.joining(";\n")));
+        return IntStream.range(0, requirements.size())
+                .filter(i -> !met.contains(List.of("met", Integer.toString(i))))
+                .mapToObj(i -> requirements.get(i).lack())
+                .toList();
+    }
+
     /// Settings that replication does not require, but without which a cluster can refuse clients after a failure.
     public List<Lack> recommendations() throws IOException {
-        // Over a Unix-domain socket, SHOW and the column "setting" always report zero for this
-        // parameter.
-        long idle =
-                Long.parseLong(
-                        ask("SELECT reset_val FROM pg_settings WHERE name = 'tcp_keepalives_idle'")
-                                .getLast()
-                                .getFirst());
+        long idle = number("tcp_keepalives_idle");
         if (idle == 0) {
             idle = Long.parseLong(Files.readAllLines(KERNEL_KEEPALIVE_IDLE).getFirst().strip());
         }
@@ -264,8 +272,8 @@ public final class Prerequisites {
         return lacks;
     }
 
-    private List<Lack> ofAccess(boolean everybody) throws IOException {
-        List<Lack> lacks = new ArrayList<>();
+    private List<Requirement> ofAccess(boolean everybody) throws IOException {
+        List<Requirement> rules = new ArrayList<>();
         String user =
                 plan.user().matches("[a-z_][a-z0-9_]*") ? plan.user() : '"' + plan.user() + '"';
         for (String host :
@@ -282,104 +290,89 @@ public final class Prerequisites {
                                 + "/"
                                 + address.getAddress().length * Byte.SIZE
                                 + " scram-sha-256";
-                if (!admits("'replication' = ANY (database)", plan.user(), host, plain)) {
-                    lacks.add(
-                            new Lack(
-                                    Place.ACCESS,
-                                    "host replication " + user + rest,
-                                    "for the standby on " + host));
-                }
-                if (!admits(
-                        "database && '{all,postgres}'",
-                        everybody ? "all" : plan.user(),
-                        host,
-                        plain)) {
-                    lacks.add(
-                            everybody
-                                    ? new Lack(
-                                            Place.ACCESS,
-                                            "host all all" + rest,
-                                            "for pgpool and pg_rewind on " + host)
-                                    : new Lack(
-                                            Place.ACCESS,
-                                            "host postgres " + user + rest,
-                                            "for pg_rewind on " + host));
-                }
+                rules.add(
+                        new Requirement(
+                                admits("'replication' = ANY (database)", plan.user(), host, plain),
+                                Place.ACCESS,
+                                "host replication " + user + rest,
+                                "for the standby on " + host));
+                rules.add(
+                        new Requirement(
+                                admits(
+                                        "database && '{all,postgres}'",
+                                        everybody ? "all" : plan.user(),
+                                        host,
+                                        plain),
+                                Place.ACCESS,
+                                (everybody ? "host all all" : "host postgres " + user) + rest,
+                                (everybody ? "for pgpool and pg_rewind on " : "for pg_rewind on ")
+                                        + host));
             }
         }
-        return lacks;
+        return rules;
     }
 
-    /// Whether a line of pg_hba.conf is meant for that login. Only a login tells whether it succeeds.
+    /// The SQL expression for whether a line of pg_hba.conf is meant for that login. Only a login tells whether it succeeds.
     ///
     /// The lines after `host all USER all reject` for `replication_user` do not count, because they are for other clients.
-    private boolean admits(String database, String user, String host, String address)
-            throws IOException {
-        return isTrue(
-                """
-                EXISTS (SELECT FROM pg_hba_file_rules WHERE type LIKE 'host%%' AND auth_method <> 'reject' AND %s
-                  AND user_name && ARRAY['all', %s] AND CASE WHEN netmask IS NULL THEN address IN ('all', 'samenet', %s)
-                    WHEN family(netmask::inet) = family(%4$s) THEN (%4$s & netmask::inet) = (address::inet & netmask::inet) END
-                  AND ('replication' = ANY (database) OR line_number < ALL (SELECT line_number FROM pg_hba_file_rules
-                    WHERE type = 'host' AND database = '{all}' AND user_name = ARRAY[%5$s] AND address = 'all' AND auth_method = 'reject')))\
-                """
-                        .formatted(
-                                database,
-                                Sql.literal(user),
-                                Sql.literal(host),
-                                Sql.literal(address) + "::inet",
-                                Sql.literal(plan.user())));
+    private String admits(String database, String user, String host, String address) {
+        return """
+        EXISTS (SELECT FROM pg_hba_file_rules WHERE type LIKE 'host%%' AND auth_method <> 'reject' AND %s
+          AND user_name && ARRAY['all', %s] AND CASE WHEN netmask IS NULL THEN address IN ('all', 'samenet', %s)
+            WHEN family(netmask::inet) = family(%4$s) THEN (%4$s & netmask::inet) = (address::inet & netmask::inet) END
+          AND ('replication' = ANY (database) OR line_number < ALL (SELECT line_number FROM pg_hba_file_rules
+            WHERE type = 'host' AND database = '{all}' AND user_name = ARRAY[%5$s] AND address = 'all' AND auth_method = 'reject')))\
+        """
+                .formatted(
+                        database,
+                        Sql.literal(user),
+                        Sql.literal(host),
+                        Sql.literal(address) + "::inet",
+                        Sql.literal(plan.user()));
     }
 
-    private List<Lack> ofRole() throws IOException {
-        String name = Sql.literal(plan.user());
+    private List<Requirement> ofRole() {
         String role = identifier(plan.user());
-        boolean exists = hasRole();
-        List<Lack> lacks = new ArrayList<>();
-        if (!exists) {
-            lacks.add(
-                    new Lack(
-                            Place.ROLE,
-                            "CREATE ROLE " + role + " LOGIN REPLICATION;",
-                            "replication_user"));
-        } else if (!isTrue(
-                "(SELECT rolcanlogin AND (rolreplication OR rolsuper) FROM pg_roles WHERE rolname = "
-                        + name
-                        + ")")) {
-            lacks.add(
-                    new Lack(
-                            Place.ROLE,
-                            "ALTER ROLE " + role + " LOGIN REPLICATION;",
-                            "replication_user"));
-        }
-        if (!exists || !isTrue("pg_has_role(" + name + ", 'pg_monitor', 'USAGE')")) {
-            lacks.add(
-                    new Lack(
-                            Place.ROLE,
-                            "GRANT pg_monitor TO " + role + ";",
-                            "to read the replication status"));
-        }
-        String all =
+        String executes =
                 FUNCTIONS.stream()
-                        .map(function ->
-                                "has_function_privilege("
-                                        + name
-                                        + ", '"
-                                        + function
-                                        + "', 'EXECUTE')")
+                        .map(name -> "has_function_privilege(oid, '" + name + "', 'EXECUTE')")
                         .collect(Collectors.joining(" AND "));
-        if (!exists || !isTrue(all)) {
-            lacks.add(
-                    new Lack(
-                            Place.ROLE,
-                            "GRANT EXECUTE ON FUNCTION "
-                                    + String.join(", ", FUNCTIONS)
-                                    + " TO "
-                                    + role
-                                    + ";",
-                            "for pg_rewind, in the database postgres"));
-        }
-        return lacks;
+        return List.of(
+                new Requirement(
+                        RoleLookup.exists(plan.user()),
+                        Place.ROLE,
+                        "CREATE ROLE " + role + " LOGIN REPLICATION;",
+                        "replication_user"),
+                new Requirement(
+                        "NOT " + userHas("NOT (rolcanlogin AND (rolreplication OR rolsuper))"),
+                        Place.ROLE,
+                        "ALTER ROLE " + role + " LOGIN REPLICATION;",
+                        "replication_user"),
+                new Requirement(
+                        userHas("pg_has_role(oid, 'pg_monitor', 'USAGE')"),
+                        Place.ROLE,
+                        "GRANT pg_monitor TO " + role + ";",
+                        "to read the replication status"),
+                new Requirement(
+                        userHas(executes),
+                        Place.ROLE,
+                        "GRANT EXECUTE ON FUNCTION "
+                                + String.join(", ", FUNCTIONS)
+                                + " TO "
+                                + role
+                                + ";",
+                        "for pg_rewind, in the database postgres"),
+                new Requirement(
+                        "NOT " + userHas("NOT has_database_privilege(oid, 'postgres', 'CONNECT')"),
+                        Place.ROLE,
+                        "GRANT CONNECT ON DATABASE postgres TO " + role + ";",
+                        "for pg_rewind"));
+    }
+
+    /// The SQL expression for whether `replication_user` exists, and its row of `pg_roles` meets this condition.
+    private String userHas(String condition) {
+        return "EXISTS (SELECT FROM pg_roles WHERE rolname = %s AND %s)"
+                .formatted(Sql.literal(plan.user()), condition);
     }
 
     /// The privileges with which `replication_user` can read the rules of pg_hba.conf for a [PrimaryComparison], unless it has

@@ -87,7 +87,7 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
             return new PrimaryComparison(primary, found);
         }
         Source local = query -> Sql.askAsOwner(server, query);
-        ServerProfile ours = ServerProfile.read(local);
+        ServerProfile ours = ServerProfile.readInBatch(local);
         if (ours.version() != theirs.version()) {
             found.add(otherVersion(theirs.version(), ours.version()));
             return new PrimaryComparison(primary, found);

@@ -56,6 +56,13 @@ record ServerProfile(
             return ask(query).stream().filter(row -> row.size() == columns).toList();
         }
 
+        /// Runs these queries with one `psql`, and returns a source for their [#rows]. Each query must have a different
+        /// number of columns, and at least two. If the output was truncated or has a warning, they are run again one by one.
+        default Source batch(String... queries) throws IOException {
+            List<List<String>> rows = ask(String.join(";\n", queries));
+            return rows.stream().anyMatch(row -> row.size() == 1) ? this : _ -> rows;
+        }
+
         /// The first row of a query that always has one.
         default List<String> row(int columns, String query) throws IOException {
             return rows(columns, query).stream()
@@ -99,6 +106,11 @@ record ServerProfile(
             }
             return amount + SIZES.get(size);
         }
+    }
+
+    /// The same as [#read] for a source that starts `psql` for each call.
+    static ServerProfile readInBatch(Source psql) throws IOException {
+        return read(psql.batch(SERVER, SETTINGS, ACCESS_RULES));
     }
 
     static ServerProfile read(Source server) throws IOException {
