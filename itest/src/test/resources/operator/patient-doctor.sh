@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Sourced before the commands of the manual are typed. On a busy machine the checks of doctor can exceed their time limits, so
-# doctor is repeated until it has a result for each of them.
+# doctor is repeated until none of them is undecided.
 pgwatchdog() {
     if [ "${1:-}" != doctor ]; then
         command pgwatchdog "$@"
@@ -11,8 +11,7 @@ pgwatchdog() {
         code=0
         report=$(command pgwatchdog "$@" 2>&1) || code=$?
         case $report in
-            *'no result within'* | *'timed out after'* | *'does not answer in time'* | *'was not answered'*) sleep 3 ;;
-            *'the time limit was reached'*) sleep 3 ;;
+            *'The result is incomplete'* | *'"undecided":true'*) sleep 3 ;;
             *) break ;;
         esac
     done

@@ -351,7 +351,7 @@ final class InstalledCluster implements AutoCloseable {
         return machine(id).type(STEP, "pgwatchdog doctor").output();
     }
 
-    /// Waits until `doctor` has neither a warning nor a failure. It is expensive, so the hosts take turns from call to call. The night
+    /// Waits until `doctor` has no warning, failure or undecided check. It is expensive, so the hosts take turns from call to call. The night
     /// tests run it on all of them.
     void awaitCleanDoctor() {
         int next = backends.get(doctorRuns++ % backends.size());
@@ -370,7 +370,7 @@ final class InstalledCluster implements AutoCloseable {
         return doctor.succeeded()
                 && doctor.output()
                         .lines()
-                        .noneMatch(line -> line.matches("(?i)\\S+ +(warn|fail).*"));
+                        .noneMatch(line -> line.matches("(?i)\\S+ +(warn|fail|undecided).*"));
     }
 
     /// The latest log lines of pgwatchdog on all hosts.

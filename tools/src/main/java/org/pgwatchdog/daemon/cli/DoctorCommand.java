@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
             "It changes nothing unless --fix is given. If the daemon is running, the daemon"
                     + " performs the checks with its own privileges. Otherwise run the command as"
                     + " root; it then switches to the daemon's user for the checks.",
-            "Each result is ok, warn, FAIL or skipped, and a remedy is printed below each problem."
+            "Each result is ok, warn, FAIL, skipped or undecided, and a remedy is printed below each problem."
                     + " For AWS checks, the column CODE shows the exit code that pgwatchdog route,"
                     + " eip, dns or az would return (5 to 11 or 99, plus 100 for a warning)."
         },
@@ -176,11 +176,11 @@ final class DoctorCommand implements Callable<Integer> {
                                     + "this user may not ask the daemon that runs here: run this as"
                                     + " root or as the daemon's user");
             case SILENT, RUNS ->
-                    CheckFinding.warn(
+                    CheckFinding.undecided(
                             here
                                     + "the daemon that runs here has not answered: "
                                     + failed.getMessage(),
-                            "look at its log and at the load of this host, then run this again");
+                            "look at the daemon's log and at the load of this host");
         };
     }
 

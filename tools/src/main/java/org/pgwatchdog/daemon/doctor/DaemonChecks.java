@@ -97,9 +97,9 @@ public final class DaemonChecks {
         List<CheckFinding> findings = new ArrayList<>(doctor.examine(request.fix(), daemon));
         if (daemon.status().isEmpty()) {
             findings.addFirst(
-                    CheckFinding.warn(
+                    CheckFinding.undecided(
                                     "the daemon could not determine the status of the cluster in time, so the checks that need it were skipped",
-                                    "look at its log and at the load of this host, then run this again")
+                                    "look at the daemon's log and at the load of this host")
                             .of("examiner"));
         }
         return findings;

@@ -30,7 +30,7 @@ public record DoctorReport(List<CheckFinding> findings) {
     private static CheckFinding finding(JsonIn json) {
         return new CheckFinding(
                 json.text("id"),
-                Result.of(json.text("result")),
+                json.flag("undecided") ? Result.UNDECIDED : Result.of(json.text("result")),
                 json.optional("code", json::whole).map(OptionalInt::of).orElse(OptionalInt.empty()),
                 json.text("finding"),
                 json.text("remedy"),
@@ -44,7 +44,7 @@ public record DoctorReport(List<CheckFinding> findings) {
         return new DoctorReport(all);
     }
 
-    /// Whether no check failed; warnings do not matter.
+    /// Whether no check failed; warnings and undecided checks do not matter.
     public boolean passed() {
         return count(Result.FAIL) == 0;
     }
@@ -64,6 +64,7 @@ public record DoctorReport(List<CheckFinding> findings) {
                 text.append(REMEDY_INDENT).append("-> ").append(one.remedy()).append('\n');
             }
         }
+        long undecided = count(Result.UNDECIDED);
         text.append('\n')
                 .append(count(Result.OK))
                 .append(" ok, ")
@@ -72,24 +73,28 @@ public record DoctorReport(List<CheckFinding> findings) {
                 .append(count(Result.FAIL))
                 .append(" FAIL, ")
                 .append(count(Result.SKIPPED))
-                .append(" skipped in ")
-                .append(String.format(Locale.ROOT, "%.1f s", took.toMillis() / 1e3));
+                .append(undecided == 0 ? " skipped" : " skipped, " + undecided + " undecided")
+                .append(String.format(Locale.ROOT, " in %.1f s", took.toMillis() / 1e3))
+                .append(undecided == 0 ? "" : ". The result is incomplete; run doctor again.");
         return text.toString();
     }
 
-    /// A JSON array of objects with `id`, `result`, `code`, `finding`, `remedy` and `ms`.
+    /// A JSON array of objects with `id`, `result`, `code`, `finding`, `remedy`, `ms` and `undecided`. The `result` of an
+    /// undecided check is `warn`, because scripts and earlier releases know only four values.
     public String json() {
         return JsonOut.element(findings.stream().map(DoctorReport::json).toList()).toString();
     }
 
     private static JsonOut json(CheckFinding one) {
+        boolean isUndecided = one.result() == Result.UNDECIDED;
         return new JsonOut()
                 .put("id", one.check())
-                .put("result", one.result().word())
+                .put("result", (isUndecided ? Result.WARN : one.result()).word())
                 .put("code", one.code())
                 .put("finding", one.text())
                 .put("remedy", one.remedy())
-                .put("ms", one.took().toMillis());
+                .put("ms", one.took().toMillis())
+                .put("undecided", isUndecided);
     }
 
     private long count(Result result) {

@@ -100,6 +100,7 @@ class DoctorCommandTest {
             assertThat(execute("doctor", "-f", file, "--node-id", "0")).isZero();
         }
         assertThat(out.toString())
+                .containsPattern("examiner +undecided")
                 .contains("because the daemon that runs here has not answered: no answer on ")
                 .contains(
                         "a daemon is running on this host, but does not answer; it should listen on TCP "

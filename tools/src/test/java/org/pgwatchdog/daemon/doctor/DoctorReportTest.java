@@ -7,10 +7,14 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.pgwatchdog.daemon.doctor.check.Check;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckRun;
+import org.pgwatchdog.daemon.doctor.check.Result;
 import org.pgwatchdog.vip.TimeBudget;
 import org.pgwatchdog.vip.aws.AwsProblem;
 
@@ -58,11 +62,60 @@ class DoctorReportTest {
         assertThat(DoctorReport.parse(array).json()).isEqualTo(report.json());
         JsonObject first = array.get(0).getAsJsonObject();
         assertThat(first.keySet())
-                .containsExactly("id", "result", "code", "finding", "remedy", "ms");
+                .containsExactly("id", "result", "code", "finding", "remedy", "ms", "undecided");
         assertThat(first.get("result").getAsString()).isEqualTo("FAIL");
         assertThat(first.get("code").getAsInt()).isEqualTo(5);
         assertThat(first.get("ms").getAsLong()).isNotNegative();
         assertThat(array.get(1).getAsJsonObject().get("code").isJsonNull()).isTrue();
+    }
+
+    @Test
+    void anUndecidedCheckIsAWarningForScriptsAndMakesTheResultIncomplete() {
+        var report = new DoctorReport(CheckFinding.fail(GONE).asTimeout().of("one").alone());
+        JsonArray array = JsonParser.parseString(report.json()).getAsJsonArray();
+        JsonObject first = array.get(0).getAsJsonObject();
+
+        assertThat(report.passed()).isTrue();
+        assertThat(first.get("result").getAsString()).isEqualTo("warn");
+        assertThat(first.get("undecided").getAsBoolean()).isTrue();
+        assertThat(DoctorReport.parse(array).table(Duration.ofSeconds(9)))
+                .contains("undecided 106   the check ran out of time: it is gone")
+                .endsWith(
+                        "0 ok, 0 warn, 0 FAIL, 0 skipped, 1 undecided in 9.0 s. The result is incomplete; run doctor again.");
+    }
+
+    @Test
+    void theAnswerOfAnEarlierDaemonIsRead() {
+        String json = "[{id:one,result:warn,code:null,finding:text,remedy:'',ms:1}]";
+        assertThat(DoctorReport.parse(JsonParser.parseString(json).getAsJsonArray()).findings())
+                .extracting(CheckFinding::result)
+                .containsExactly(Result.WARN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "psql failed: connection to server at pg1 failed: timeout expired, UNDECIDED",
+        "psql failed: did not finish within 10 s, UNDECIDED",
+        "the login timed out after 2000 ms, UNDECIDED",
+        "this process was stalled for 1200 ms during the login, UNDECIDED",
+        "psql failed: Connection refused, FAIL",
+        "psql failed: unrecognized configuration parameter transaction_timeout, FAIL"
+    })
+    void onlyATimeoutMakesAnErrorUndecided(String error, Result result) {
+        assertThat(CheckFinding.fail(error, "remedy").unlessTimeout().result()).isEqualTo(result);
+    }
+
+    @Test
+    void queriesThatHangAreUndecided() {
+        var time = new TimeBudget(Duration.ofMillis(50));
+        var never = new CompletableFuture<List<CheckFinding>>();
+        try {
+            assertThat(CheckRun.querying("test", time, never::join))
+                    .extracting(CheckFinding::result)
+                    .containsExactly(Result.UNDECIDED);
+        } finally {
+            never.complete(List.of());
+        }
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +59,12 @@ class DoctorTest {
     void aSingleMisconfigurationIsFoundAndNothingElse(Spoilt spoilt) throws IOException {
         try (var node = new ExaminedNode(directory)) {
             spoilt.spoil().accept(node);
-            List<CheckFinding> bad = node.bad(node.examine(false));
+            List<CheckFinding> bad = new ArrayList<>(node.bad(node.examine(false)));
+            if (spoilt.check().equals("backends")) {
+                // The logins at a backend that hangs cannot be tested.
+                bad.removeIf(one ->
+                        one.check().equals("backend-logins") && one.result() == Result.UNDECIDED);
+            }
             assertThat(bad).hasSize(1);
             CheckFinding only = bad.getFirst();
             assertThat(only.check()).isEqualTo(spoilt.check());
@@ -236,6 +242,7 @@ class DoctorTest {
                             new FaultEffect.DelayAnswer(Duration.ofMillis(6300)));
             List<CheckFinding> findings = node.examine(false, Duration.ofSeconds(15));
             assertThat(node.bad(findings))
+                    .filteredOn(one -> one.result() != Result.UNDECIDED)
                     .singleElement()
                     .satisfies(slow -> {
                         assertThat(slow.check()).isEqualTo("aws-endpoint");
@@ -332,6 +339,19 @@ class DoctorTest {
     }
 
     @Test
+    void lateMetadataAreNoFailure() throws IOException {
+        try (var node = new ExaminedNode(directory).routeTables()) {
+            node.aws.faults().add(FaultMatch.action("imds:*"), new FaultEffect.Hang());
+            List<CheckFinding> findings = node.examine(false, CheckLimits.PROGRAM_MAX);
+            assertThat(node.bad(findings))
+                    .allSatisfy(one ->
+                            assertThat(one.result()).as(one.text()).isEqualTo(Result.UNDECIDED))
+                    .extracting(CheckFinding::check)
+                    .contains("aws-metadata");
+        }
+    }
+
+    @Test
     void aHangingEc2IsOneFindingAndTheRestIsSkipped() throws IOException {
         try (var node = new ExaminedNode(directory).routeTables()) {
             node.aws.faults().add(FaultMatch.action("ec2:*"), new FaultEffect.Hang());
@@ -339,7 +359,8 @@ class DoctorTest {
             assertThat(node.bad(findings))
                     .extracting(CheckFinding::check)
                     .containsExactly("aws-endpoint");
-            assertThat(node.bad(findings).getFirst().code()).hasValue(6);
+            assertThat(node.bad(findings).getFirst().result()).isEqualTo(Result.UNDECIDED);
+            assertThat(node.bad(findings).getFirst().code()).hasValue(106);
             assertThat(findings)
                     .filteredOn(one -> one.check().equals("aws-rights"))
                     .singleElement()
@@ -349,15 +370,18 @@ class DoctorTest {
     }
 
     @Test
-    void whatIsNotDoneInTimeIsAFindingOfItsOwn() throws IOException {
+    void aCheckThatRunsOutOfTimeIsUndecided() throws IOException {
         try (var node = new ExaminedNode(directory)) {
             node.filterPeer();
             assertThat(node.examine(false, Duration.ofMillis(50)))
                     .filteredOn(one -> one.check().equals("peers"))
                     .singleElement()
                     .satisfies(late -> {
-                        assertThat(late.result()).isEqualTo(Result.FAIL);
-                        assertThat(late.text()).isEqualTo("no result within 50 ms");
+                        assertThat(late.result()).isEqualTo(Result.UNDECIDED);
+                        assertThat(late.text())
+                                .isEqualTo("the check ran out of time: no result within 50 ms");
+                        assertThat(late.remedy())
+                                .contains("run doctor again", "network file system");
                     });
         }
     }

@@ -125,25 +125,25 @@ public final class AwsChecks implements AutoCloseable {
         return _ -> missing.get().map(why -> CheckFinding.skipped(why).alone()).orElseGet(look);
     }
 
-    /// The same check, but requests that a slow EC2 did not answer are skipped instead of failed.
+    /// The same check, but undecided instead of failed if a slow EC2 or the metadata service has not answered in time.
     private Check patient(Check check) {
         return new Check(
                 check.id(),
                 check.notNeeded(),
                 left ->
                         check.body().look(left).stream()
-                                .map(found ->
-                                        isTimeout(found) && scene.isSlow()
-                                                ? CheckFinding.skipped(
-                                                        "EC2 is slow, see aws-endpoint: "
-                                                                + found.text())
-                                                : found)
+                                .map(found -> isLate(found) ? found.asTimeout() : found)
                                 .toList());
     }
 
-    private static boolean isTimeout(CheckFinding found) {
+    /// Other timeouts remain failures, because a missing route to an endpoint shows only as a timeout.
+    private boolean isLate(CheckFinding found) {
         int code = found.code().orElse(0);
-        return code == Code.TIMEOUT.number() || code == Code.TIMEOUT.warning();
+        boolean isTimeout = code == Code.TIMEOUT.number() || code == Code.TIMEOUT.warning();
+        boolean isOfMetadata =
+                found.text().contains(" was not answered")
+                        || found.text().contains("no time was left for the request");
+        return found.isBad() && (isOfMetadata || (isTimeout && scene.isSlow()));
     }
 
     @Override

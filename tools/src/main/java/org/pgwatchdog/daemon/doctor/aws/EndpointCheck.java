@@ -66,10 +66,14 @@ final class EndpointCheck {
     private CheckFinding unanswered(AwsProblem problem) {
         Optional<String> unreached = probe.get().fault();
         if (unreached.isEmpty()) {
-            return failure(
-                    problem.code(),
-                    endpoint() + " can be reached, but does not answer in time: " + problem.cause(),
-                    "see the AWS health dashboard, and check the network path (proxy, VPC endpoint)");
+            CheckFinding late =
+                    failure(
+                            problem.code(),
+                            endpoint()
+                                    + " can be reached, but does not answer in time: "
+                                    + problem.cause(),
+                            "see the AWS health dashboard, and check the network path (proxy, VPC endpoint)");
+            return problem.code() == Code.TIMEOUT ? late.asTimeout() : late;
         }
         return failure(
                 problem.code(),

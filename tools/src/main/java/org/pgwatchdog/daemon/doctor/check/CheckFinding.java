@@ -3,6 +3,7 @@ package org.pgwatchdog.daemon.doctor.check;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.regex.Pattern;
 import org.pgwatchdog.vip.aws.AwsProblem;
 
 /// One line of the report.
@@ -15,6 +16,11 @@ import org.pgwatchdog.vip.aws.AwsProblem;
 /// @param took the duration of the check
 public record CheckFinding(
         String check, Result result, OptionalInt code, String text, String remedy, Duration took) {
+    /// How the JDBC driver, libpq and the other modules describe a time limit that was reached. `psql` reports only text.
+    private static final Pattern TIMEOUT =
+            Pattern.compile(
+                    "timed out|timeout expired|no answer within|did not finish within|time limit was reached|was stalled for");
+
     public static CheckFinding ok(String text) {
         return of(Result.OK, OptionalInt.empty(), text, "");
     }
@@ -30,6 +36,22 @@ public record CheckFinding(
     /// The finding of a skipped check.
     public static CheckFinding skipped(String reason) {
         return of(Result.SKIPPED, OptionalInt.empty(), reason, "");
+    }
+
+    /// The finding of a check that has no result.
+    ///
+    /// @param remedy what to do if further runs have no result either
+    public static CheckFinding undecided(String text, String remedy) {
+        return of(
+                Result.UNDECIDED,
+                OptionalInt.empty(),
+                text,
+                "run doctor again; if the check remains undecided: " + remedy);
+    }
+
+    /// Whether this error message says that a time limit was reached.
+    public static boolean isTimeout(String error) {
+        return TIMEOUT.matcher(error).find();
     }
 
     /// A failure with a code.
@@ -59,9 +81,22 @@ public record CheckFinding(
         return List.of(this);
     }
 
+    /// This problem as an undecided finding, because only a timeout indicates it. Its code becomes that of a warning.
+    public CheckFinding asTimeout() {
+        CheckFinding plain = undecided("the check ran out of time: " + text, remedy);
+        OptionalInt warning =
+                code.isPresent() ? OptionalInt.of(AwsProblem.Code.TIMEOUT.warning()) : code;
+        return of(plain.result(), warning, plain.text(), plain.remedy());
+    }
+
+    /// This problem, or [#asTimeout] if the error that its text quotes is a timeout.
+    public CheckFinding unlessTimeout() {
+        return isTimeout(text) ? asTimeout() : this;
+    }
+
     /// Whether an operator must act.
     public boolean isBad() {
-        return result == Result.WARN || result == Result.FAIL;
+        return result != Result.OK && result != Result.SKIPPED;
     }
 
     /// This finding as a result of the check `id`.

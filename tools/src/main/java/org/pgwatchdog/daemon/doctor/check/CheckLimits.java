@@ -32,6 +32,12 @@ public final class CheckLimits {
     /// Time limit for the status of the daemon, in hundredths of the run: 5.6 s. The checks that need it use the rest.
     public static final int DAEMON_STATUS = 60;
 
+    /// The hundredths of the remaining time after which the comparison with the primary reads no further database.
+    public static final int COMPARISON = 60;
+
+    /// Time limit for the queries of a check to the local PostgreSQL server, in hundredths of the remaining time.
+    public static final int QUERIES = 90;
+
     /// The time after which an unanswered connection attempt counts as filtered.
     public static final Duration CONNECT_MAX = Duration.ofSeconds(3);
 

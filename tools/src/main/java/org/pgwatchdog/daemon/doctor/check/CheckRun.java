@@ -3,6 +3,7 @@ package org.pgwatchdog.daemon.doctor.check;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.vip.TimeBudget;
 import org.pgwatchdog.vip.aws.AwsProblem;
@@ -19,16 +20,18 @@ public final class CheckRun {
                 checks.stream()
                         .map(check -> Task.start("doctor-" + check.id(), () -> looked(check, time)))
                         .toList();
+        String late = "no result within " + time.limit().toMillis() + " ms";
         var findings = new ArrayList<CheckFinding>();
         try {
             for (int i = 0; i < checks.size(); i++) {
-                Check check = checks.get(i);
-                Task<List<CheckFinding>> task = running.get(i);
+                String id = checks.get(i).id();
                 findings.addAll(
-                        task.isRefused()
-                                ? stillHanging(check)
-                                : task.await(time.remaining())
-                                        .orElseGet(() -> late(check, time.limit())));
+                        running.get(i)
+                                .await(time.remaining())
+                                .orElse(
+                                        unfinished(running.get(i), late)
+                                                .by(id, time.limit())
+                                                .alone()));
             }
         } finally {
             running.forEach(Task::interrupt);
@@ -37,6 +40,19 @@ public final class CheckRun {
             throw new InterruptedException();
         }
         return findings;
+    }
+
+    /// Runs the part of a check that queries the local PostgreSQL server. It is given up shortly before the run ends, so that
+    /// the check can still report its other findings.
+    public static List<CheckFinding> querying(
+            String id, TimeBudget time, Supplier<List<CheckFinding>> part) {
+        Task<List<CheckFinding>> task = Task.start("doctor-" + id + "-query", part);
+        try {
+            return task.await(CheckLimits.share(time.remaining(), CheckLimits.QUERIES))
+                    .orElseGet(() -> unfinished(task, "PostgreSQL has not answered").alone());
+        } finally {
+            task.interrupt();
+        }
     }
 
     private static List<CheckFinding> looked(Check check, TimeBudget time) {
@@ -60,19 +76,16 @@ public final class CheckRun {
         return found.stream().map(one -> one.by(check.id(), took)).toList();
     }
 
-    private static List<CheckFinding> stillHanging(Check check) {
-        return CheckFinding.fail(
+    /// A busy host delays a check, but only a call that hangs in the kernel survives the end of many runs.
+    private static CheckFinding unfinished(Task<?> task, String late) {
+        String hanging =
+                "look for a disk or a network file system of this host that does not respond";
+        return task.isRefused()
+                ? CheckFinding.fail(
                         "not checked, because this check still hangs in earlier runs of doctor",
-                        "look for a disk or a network file system of this host that does not respond")
-                .by(check.id(), Duration.ZERO)
-                .alone();
-    }
-
-    private static List<CheckFinding> late(Check check, Duration limit) {
-        return CheckFinding.fail(
-                        "no result within " + limit.toMillis() + " ms",
-                        "see the other findings: something that this check depends on does not answer")
-                .by(check.id(), limit)
-                .alone();
+                        hanging)
+                : CheckFinding.warn(
+                                late, "see the other findings and this host's load, and " + hanging)
+                        .asTimeout();
     }
 }

@@ -9,7 +9,9 @@ public enum Result {
     /// A failover will fail, at least for some clients.
     FAIL("FAIL"),
     /// The check was not run; the finding tells why.
-    SKIPPED("skipped");
+    SKIPPED("skipped"),
+    /// The check has no result, usually because it ran out of time. A failover may or may not work.
+    UNDECIDED("undecided");
 
     private final String word;
 
@@ -29,7 +31,7 @@ public enum Result {
         throw new IllegalArgumentException("no result is called '" + word + "'");
     }
 
-    /// The text form in tables and JSON.
+    /// The text form in tables.
     public String word() {
         return word;
     }

@@ -7,11 +7,9 @@ import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
-import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.daemon.access.HbaFile;
 import org.pgwatchdog.daemon.access.PoolRules;
 import org.pgwatchdog.daemon.access.ServerAccess;
@@ -28,9 +26,6 @@ record AccessRulesCheck(NodeSubject subject) {
                     + PoolRules.POOL_ONLY
                     + "\"; a superuser must also be named in the rule. Do the same on each host (docs/clients.md)";
 
-    /// How long the comparison may take. After that it is skipped, because this check only warns.
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-
     List<CheckFinding> look() {
         PgpoolConf conf = PgpoolConf.read(subject.files());
         if (conf.value("enable_pool_hba").filter(value -> !PgpoolConf.isOff(value)).isEmpty()) {
@@ -45,9 +40,7 @@ record AccessRulesCheck(NodeSubject subject) {
                                     : file + " does not exist")
                     .alone();
         }
-        return Task.start("doctor-access", () -> compare(servers.iterator().next(), file))
-                .await(PATIENCE)
-                .orElse(skipped("PostgreSQL has not answered in time").alone());
+        return compare(servers.iterator().next(), file);
     }
 
     private static List<CheckFinding> compare(LocalServer server, Path file) {

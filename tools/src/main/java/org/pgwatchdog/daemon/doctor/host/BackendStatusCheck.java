@@ -15,17 +15,18 @@ import org.pgwatchdog.bridge.engine.BackendRole;
 import org.pgwatchdog.bridge.health.BackendSighting;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
+import org.pgwatchdog.daemon.doctor.check.Fact;
 import org.pgwatchdog.daemon.doctor.check.Result;
 
 /// `backend-status`: the cluster has a primary, and no backend that could serve is left out.
-record BackendStatusCheck(WatchdogSettings settings, DaemonView daemon) {
+record BackendStatusCheck(
+        WatchdogSettings settings, DaemonView daemon, Fact<List<BackendSighting>> sightings) {
 
     List<CheckFinding> look() {
         Optional<Status> status = daemon.status();
         Map<Integer, BackendSighting> seen = new TreeMap<>();
         if (status.isPresent()) {
-            LoginsCheck.sightings(LoginsCheck.targets(settings))
-                    .forEach(one -> seen.put(one.id(), one));
+            sightings.get().forEach(one -> seen.put(one.id(), one));
         }
         return findings(status, seen, new BackendRemedies(settings.replication().managed()));
     }

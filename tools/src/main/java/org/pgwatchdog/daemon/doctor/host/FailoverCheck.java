@@ -3,6 +3,7 @@ package org.pgwatchdog.daemon.doctor.host;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.undecided;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.util.ArrayList;
@@ -72,9 +73,9 @@ final class FailoverCheck {
         }
         String status = "pgwatchdog status shows the state of each node and backend";
         return forecast.isUnknown()
-                ? warn(
+                ? undecided(
                         "it is unknown whether a failover would succeed: " + forecast.obstacle(),
-                        "run this again shortly; " + status)
+                        status)
                 : fail(
                         "a failover is not possible: " + forecast.obstacle(),
                         "remove this obstacle; " + status);

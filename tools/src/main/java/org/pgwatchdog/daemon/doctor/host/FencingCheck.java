@@ -2,6 +2,7 @@ package org.pgwatchdog.daemon.doctor.host;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.undecided;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.io.IOException;
@@ -148,10 +149,10 @@ record FencingCheck(WatchdogSettings settings, Path root) {
     static Optional<CheckFinding> loaded(String unit, CommandOutcome shown, boolean isWritten) {
         if (shown instanceof CommandOutcome.TimedOut) {
             return Optional.of(
-                    warn(
+                    undecided(
                             unit
                                     + " may not consult pgwatchdog before it starts: the query to systemd timed out",
-                            "run pgwatchdog doctor again"));
+                            "check that systemctl show responds"));
         }
         // On a host without D-Bus systemd answers only root, and the file has to do.
         if (isWritten && shown instanceof CommandOutcome.Exited && !shown.succeeded()) {

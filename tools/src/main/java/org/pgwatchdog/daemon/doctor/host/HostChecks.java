@@ -24,6 +24,7 @@ public final class HostChecks {
         var names = new WrittenNames(subject);
         var network = new NetworkChecks(settings);
         var pool = new PoolChecks(subject);
+        var local = new LocalPrerequisites(settings);
         boolean present = settings.local().present();
         BridgeSettings bridge = settings.bridge();
         List<Check> host =
@@ -79,18 +80,21 @@ public final class HostChecks {
                                 "hooks",
                                 _ -> pool.hooks()));
         return Stream.of(
-                        host, databases(subject, network, daemon), primaryAddress(settings, daemon))
+                        host,
+                        databases(subject, network, daemon, local),
+                        primaryAddress(settings, daemon, local))
                 .flatMap(List::stream)
                 .toList();
     }
 
-    private static List<Check> primaryAddress(WatchdogSettings settings, DaemonView daemon) {
+    private static List<Check> primaryAddress(
+            WatchdogSettings settings, DaemonView daemon, LocalPrerequisites local) {
         return settings.primaryAddressName().isEmpty()
                 ? List.of()
                 : List.of(
                         Check.of(
                                 "primary-address",
-                                _ -> new PrimaryAddressCheck(settings, daemon).look()));
+                                new PrimaryAddressCheck(settings, daemon, local)::look));
     }
 
     /// @param known the status of the running daemon, which knows who refuses it
@@ -102,9 +106,13 @@ public final class HostChecks {
     }
 
     private static List<Check> databases(
-            NodeSubject subject, NetworkChecks network, DaemonView daemon) {
+            NodeSubject subject,
+            NetworkChecks network,
+            DaemonView daemon,
+            LocalPrerequisites local) {
         WatchdogSettings settings = subject.settings();
         BridgeSettings bridge = settings.bridge();
+        var sightings = LoginsCheck.survey(settings);
         boolean hasBackends = bridge.backends().stream().anyMatch(BridgeSettings.Backend::isUsed);
         return List.of(
                 Check.when(
@@ -116,14 +124,14 @@ public final class HostChecks {
                         bridge.mode() != BridgeSettings.Mode.OFF && hasBackends,
                         "bridge_mode is off, or no backend is configured",
                         "backend-logins",
-                        _ -> new LoginsCheck(settings).look()),
+                        _ -> new LoginsCheck(settings, sightings).look()),
                 Check.when(
                         bridge.mode() != BridgeSettings.Mode.OFF
                                 && bridge.clusteringMode()
                                         == BridgeSettings.ClusteringMode.STREAMING_REPLICATION,
                         "bridge_mode is off, or the backends do not use streaming replication",
                         "backend-status",
-                        _ -> new BackendStatusCheck(settings, daemon).look()),
+                        _ -> new BackendStatusCheck(settings, daemon, sightings).look()),
                 Check.when(
                         bridge.primaryFencing(),
                         "primary_fencing is off",
@@ -133,17 +141,17 @@ public final class HostChecks {
                         settings.replication().managed(),
                         "manage_replication is off",
                         "replication",
-                        _ -> new ManagedReplicationCheck(settings, daemon).look()),
+                        new ManagedReplicationCheck(settings, daemon, local)::look),
                 Check.when(
                         settings.replication().managed(),
                         "manage_replication is off",
                         "standby-host",
-                        time -> new StandbyHostCheck(settings).look(time.remaining().dividedBy(3))),
+                        new StandbyHostCheck(settings)::look),
                 Check.when(
                         settings.replication().managed(),
                         "manage_replication is off",
                         "roles",
-                        _ -> new RolesCheck(settings).look()),
+                        new RolesCheck(settings, local)::look),
                 Check.when(
                         settings.replication().managed(),
                         "manage_replication is off",

@@ -5,6 +5,10 @@ import java.util.stream.Stream;
 /// Chooses the remedy for a failed login by its error message. `psql` reports no SQLSTATE for a login, so an unknown or
 /// translated message gets general advice.
 final class LoginRemedy {
+    /// The remedy if the server has not answered.
+    static final String UNREACHED =
+            "check that the server is running and reachable; pgwatchdog status and the server log show its state";
+
     private LoginRemedy() {}
 
     /// @param ofAuthentication the remedy if the server has rejected the user, the password or the database
@@ -38,7 +42,7 @@ final class LoginRemedy {
                 "not permitted to log in")) {
             return ofAuthentication;
         }
-        return "check that the server is running and reachable; pgwatchdog status and the server log show its state";
+        return UNREACHED;
     }
 
     private static boolean has(String error, String... phrases) {

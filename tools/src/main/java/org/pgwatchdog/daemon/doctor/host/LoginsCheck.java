@@ -6,6 +6,7 @@ import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.health.BackendProbe;
@@ -17,27 +18,37 @@ import org.pgwatchdog.daemon.bridge.BackendTargets;
 import org.pgwatchdog.daemon.bridge.DatabaseDriver;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
+import org.pgwatchdog.daemon.doctor.check.Fact;
 import org.pgwatchdog.daemon.wiring.UserFiles;
 import org.pgwatchdog.session.FailureKind;
 
 /// `backend-logins`: each backend that answers accepts the logins of the bridge; otherwise a failover could not find
 /// the new primary. The check `backends` reports those that do not answer.
-record LoginsCheck(WatchdogSettings settings) {
+///
+/// @param sightings the result of [#survey]
+record LoginsCheck(WatchdogSettings settings, Fact<List<BackendSighting>> sightings) {
     List<CheckFinding> look() {
-        BackendTargets backends = targets(settings);
         var findings = new ArrayList<CheckFinding>();
+        var late = new ArrayList<Integer>();
         // Nobody asks for the primary where one backend is flagged as it, and such a cluster may
         // have no sr_check_user.
         boolean flagged =
                 settings.bridge().backends().stream()
                         .anyMatch(one -> one.isUsed() && one.flag().alwaysPrimary());
         if (!flagged) {
-            sightings(backends).forEach(sighting -> role(sighting, findings));
+            for (BackendSighting sighting : sightings.get()) {
+                role(sighting, findings);
+                Optional<CheckFinding> timeout = timeout(sighting.id(), sighting.outcome());
+                if (timeout.isPresent()) {
+                    findings.add(timeout.get());
+                    late.add(sighting.id());
+                }
+            }
         }
         if (settings.bridge().mode() == BridgeSettings.Mode.MANAGED) {
             try (BackendProbe probe = new BackendProbe()) {
-                backends.targets().stream()
-                        .filter(BackendTarget::isChecked)
+                targets(settings).targets().stream()
+                        .filter(target -> target.isChecked() && !late.contains(target.id()))
                         .forEach(target -> health(probe, target, findings));
             }
         }
@@ -46,17 +57,29 @@ record LoginsCheck(WatchdogSettings settings) {
     }
 
     /// The backends with the logins of the bridge.
-    static BackendTargets targets(WatchdogSettings settings) {
+    private static BackendTargets targets(WatchdogSettings settings) {
         return BackendTargets.of(
                 settings.bridge(),
                 new DatabaseDriver.Secrets(UserFiles.keyFile(), UserFiles.pcpPassfile()));
     }
 
-    /// What they say of themselves.
-    static List<BackendSighting> sightings(BackendTargets backends) {
-        try (RoleSurvey survey = new RoleSurvey(backends.replication())) {
-            return survey.survey(backends.targets(), CheckLimits.CONNECT_MAX);
-        }
+    /// What the backends say of themselves. The checks of one run share it, because it needs a login at each backend.
+    static Fact<List<BackendSighting>> survey(WatchdogSettings settings) {
+        return new Fact<>(() -> {
+            BackendTargets backends = targets(settings);
+            try (RoleSurvey survey = new RoleSurvey(backends.replication())) {
+                return survey.survey(backends.targets(), CheckLimits.CONNECT_MAX);
+            }
+        });
+    }
+
+    private static Optional<CheckFinding> timeout(int backend, ProbeOutcome outcome) {
+        return outcome instanceof ProbeOutcome.Failed(var reason, var timedOut, _)
+                        && (timedOut || CheckFinding.isTimeout(reason))
+                ? Optional.of(
+                        warn("backend " + backend + ": " + reason, LoginRemedy.UNREACHED)
+                                .asTimeout())
+                : Optional.empty();
     }
 
     private static void role(BackendSighting sighting, List<CheckFinding> findings) {
@@ -82,8 +105,9 @@ record LoginsCheck(WatchdogSettings settings) {
 
     private static void health(
             BackendProbe probe, BackendTarget target, List<CheckFinding> findings) {
-        if (probe.probe(target, CheckLimits.CONNECT_MAX) instanceof ProbeOutcome.Failed failed
-                && failed.kind() == FailureKind.REFUSES) {
+        ProbeOutcome outcome = probe.probe(target, CheckLimits.CONNECT_MAX);
+        timeout(target.id(), outcome).ifPresent(findings::add);
+        if (outcome instanceof ProbeOutcome.Failed failed && failed.kind() == FailureKind.REFUSES) {
             findings.add(
                     warn(
                             "backend "

@@ -17,20 +17,21 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
+import org.pgwatchdog.daemon.doctor.check.CheckRun;
 import org.pgwatchdog.daemon.failover.ReplicationWiring;
 import org.pgwatchdog.daemon.placement.BackendHosts;
 import org.pgwatchdog.daemon.wiring.UserFiles;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.Prerequisites;
 import org.pgwatchdog.replication.ReplicationPlan;
+import org.pgwatchdog.vip.TimeBudget;
 
 /// `replication`: the PostgreSQL of this host can follow each of the others and be rewound, and no backend needs an operator.
-record ManagedReplicationCheck(WatchdogSettings settings, DaemonView daemon) {
-    List<CheckFinding> look() {
+record ManagedReplicationCheck(
+        WatchdogSettings settings, DaemonView daemon, LocalPrerequisites local) {
+    List<CheckFinding> look(TimeBudget time) {
         ReplicationPlan plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
-        Optional<Status> status = daemon.status();
-        List<CheckFinding> findings =
-                new ArrayList<>(status.map(ManagedReplicationCheck::troubles).orElse(List.of()));
+        List<CheckFinding> findings = new ArrayList<>();
         Map<Integer, LocalServer> servers = ReplicationWiring.serversOf(settings);
         for (BridgeSettings.Backend backend : settings.bridge().backends()) {
             if (backend.isUsed()
@@ -47,7 +48,11 @@ record ManagedReplicationCheck(WatchdogSettings settings, DaemonView daemon) {
                                 "pgwatchdog setup"));
             }
         }
-        servers.forEach((backend, server) -> findings.addAll(look(plan, backend, server, status)));
+        servers.forEach((backend, server) ->
+                findings.addAll(
+                        CheckRun.querying("replication", time, () -> look(plan, backend, server))));
+        findings.addAll(
+                0, daemon.status().map(ManagedReplicationCheck::troubles).orElse(List.of()));
         return okIfNone(
                 findings,
                 servers.isEmpty()
@@ -69,12 +74,11 @@ record ManagedReplicationCheck(WatchdogSettings settings, DaemonView daemon) {
         return findings;
     }
 
-    private List<CheckFinding> look(
-            ReplicationPlan plan, int backend, LocalServer server, Optional<Status> status) {
+    private List<CheckFinding> look(ReplicationPlan plan, int backend, LocalServer server) {
         String name = "backend " + backend;
         List<CheckFinding> findings = new ArrayList<>();
         try {
-            Prerequisites needs = new Prerequisites(plan, backend, server);
+            Prerequisites needs = local.of(backend, server);
             for (Prerequisites.Lack lack : needs.lacks(false)) {
                 findings.add(
                         fail(
@@ -99,7 +103,7 @@ record ManagedReplicationCheck(WatchdogSettings settings, DaemonView daemon) {
                             others.size(),
                             other -> login(plan, needs, name, other))
                     .forEach(problem -> problem.ifPresent(findings::add));
-            OptionalInt bare = withoutDaemon(status);
+            OptionalInt bare = withoutDaemon(daemon.status());
             if (bare.isPresent() && !needs.isSuperuser()) {
                 findings.add(
                         fail(
@@ -113,12 +117,13 @@ record ManagedReplicationCheck(WatchdogSettings settings, DaemonView daemon) {
         } catch (IOException e) {
             findings.add(
                     fail(
-                            name
-                                    + " cannot be queried over its Unix-domain socket: "
-                                    + e.getMessage(),
-                            LoginRemedy.of(
-                                    String.valueOf(e.getMessage()),
-                                    "allow the owner of its data directory to connect: 'local all postgres peer' in pg_hba.conf")));
+                                    name
+                                            + " cannot be queried over its Unix-domain socket: "
+                                            + e.getMessage(),
+                                    LoginRemedy.of(
+                                            String.valueOf(e.getMessage()),
+                                            "allow the owner of its data directory to connect: 'local all postgres peer' in pg_hba.conf"))
+                            .unlessTimeout());
         }
         return findings;
     }
@@ -143,12 +148,13 @@ record ManagedReplicationCheck(WatchdogSettings settings, DaemonView daemon) {
         return needs.loginFailure(other)
                 .map(why ->
                         warn(
-                                name
-                                        + " cannot log in for replication to backend "
-                                        + other
-                                        + ": "
-                                        + why,
-                                LoginRemedy.of(why, remedy)));
+                                        name
+                                                + " cannot log in for replication to backend "
+                                                + other
+                                                + ": "
+                                                + why,
+                                        LoginRemedy.of(why, remedy))
+                                .unlessTimeout());
     }
 
     /// A backend on whose host there is no node, or only a native one.

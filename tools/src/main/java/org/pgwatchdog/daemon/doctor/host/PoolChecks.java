@@ -136,7 +136,7 @@ final class PoolChecks {
                     case PcpOutcome.Refused<Integer> refused ->
                             fail(refused.line(), "see the log of Pgpool-II");
                     case PcpOutcome.Unreachable<Integer> gone -> noPcp(gone.line());
-                    case PcpOutcome.TimedOut<Integer> late -> noPcp(late.line());
+                    case PcpOutcome.TimedOut<Integer> late -> noPcp(late.line()).asTimeout();
                     case PcpOutcome.Broken<Integer> broken -> noPcp(broken.line());
                 })
                 .alone();

@@ -5,7 +5,6 @@ import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,21 +12,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
+import org.pgwatchdog.daemon.doctor.check.CheckRun;
 import org.pgwatchdog.daemon.failover.ReplicationWiring;
-import org.pgwatchdog.daemon.wiring.UserFiles;
 import org.pgwatchdog.database.LocalServer;
-import org.pgwatchdog.replication.Prerequisites;
+import org.pgwatchdog.vip.TimeBudget;
 
 /// `primary-address`: all nodes have the same primary address, a node has assigned it, and the PostgreSQL server of this host
 /// would accept connections there.
-record PrimaryAddressCheck(WatchdogSettings settings, DaemonView daemon) {
-    /// How long the local PostgreSQL may take to show a setting. The check `replication` reports a server that does not answer.
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
-
-    List<CheckFinding> look() {
+record PrimaryAddressCheck(WatchdogSettings settings, DaemonView daemon, LocalPrerequisites local) {
+    List<CheckFinding> look(TimeBudget time) {
         String address = settings.primaryAddressName().orElseThrow();
         List<CheckFinding> findings = new ArrayList<>();
         Map<Integer, LocalServer> servers = ReplicationWiring.serversOf(settings);
@@ -44,12 +39,9 @@ record PrimaryAddressCheck(WatchdogSettings settings, DaemonView daemon) {
                             "use the same port for all PostgreSQL servers"));
         }
         settings.primaryIp()
-                .flatMap(ip ->
-                        Task.start("doctor-listen", () -> listenAddresses(servers))
-                                .await(PATIENCE)
-                                .flatMap(listed -> listed)
-                                .flatMap(listed -> listening(ip, listed)))
-                .ifPresent(findings::add);
+                .filter(_ -> servers.size() == 1)
+                .map(ip -> CheckRun.querying("primary-address", time, () -> ofServer(ip, servers)))
+                .ifPresent(findings::addAll);
         Optional<Status> status = daemon.status();
         status.ifPresent(known -> findings.addAll(ofCluster(address, known)));
         return okIfNone(
@@ -68,17 +60,15 @@ record PrimaryAddressCheck(WatchdogSettings settings, DaemonView daemon) {
                 > 1;
     }
 
-    private Optional<String> listenAddresses(Map<Integer, LocalServer> servers) {
-        if (servers.size() != 1) {
-            return Optional.empty();
-        }
+    /// The check `replication` reports a server that cannot be queried.
+    private List<CheckFinding> ofServer(String ip, Map<Integer, LocalServer> servers) {
         Map.Entry<Integer, LocalServer> server = servers.entrySet().iterator().next();
-        var plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
         try {
-            return Optional.of(
-                    new Prerequisites(plan, server.getKey(), server.getValue()).listenAddresses());
+            return listening(ip, local.of(server.getKey(), server.getValue()).listenAddresses())
+                    .stream()
+                    .toList();
         } catch (IOException _) {
-            return Optional.empty();
+            return List.of();
         }
     }
 

@@ -4,31 +4,26 @@ import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
+import org.pgwatchdog.daemon.doctor.check.CheckRun;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
 import org.pgwatchdog.daemon.failover.ReplicationWiring;
 import org.pgwatchdog.daemon.wiring.UserFiles;
 import org.pgwatchdog.database.LocalServer;
-import org.pgwatchdog.replication.Prerequisites;
-import org.pgwatchdog.replication.ReplicationPlan;
 import org.pgwatchdog.session.Credential;
+import org.pgwatchdog.vip.TimeBudget;
 
 /// `roles`: clients of Pgpool-II cannot log in as `replication_user`, and no role for checks is left from an earlier key.
-record RolesCheck(WatchdogSettings settings) {
+record RolesCheck(WatchdogSettings settings, LocalPrerequisites local) {
     private static final String UPDATE =
             "pgwatchdog setup --update-roles on each host, beginning with the primary's";
 
-    /// How long the local PostgreSQL may take to list its roles. After that they are not reported, because this check only warns.
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
-
-    List<CheckFinding> look() {
+    List<CheckFinding> look(TimeBudget time) {
         String user = settings.replication().user();
         List<CheckFinding> findings = new ArrayList<>();
         String remedy =
@@ -61,7 +56,12 @@ record RolesCheck(WatchdogSettings settings) {
                                         + ", whose password is derived from an earlier key",
                                 UPDATE))
                 .forEach(findings::add);
-        Task.start("doctor-roles", this::checkRoles).await(PATIENCE).orElse(List.of()).stream()
+        findings.addAll(CheckRun.querying("roles", time, () -> obsoleteRoles(used, current)));
+        return okIfNone(findings, "clients of Pgpool-II cannot log in as " + user);
+    }
+
+    private List<CheckFinding> obsoleteRoles(List<String> used, String current) {
+        return checkRoles().stream()
                 .filter(role -> !used.contains(role) && !role.equals(current))
                 .map(role ->
                         warn(
@@ -72,8 +72,7 @@ record RolesCheck(WatchdogSettings settings) {
                                         + role
                                         + "; DROP ROLE "
                                         + role))
-                .forEach(findings::add);
-        return okIfNone(findings, "clients of Pgpool-II cannot log in as " + user);
+                .toList();
     }
 
     /// How clients of Pgpool-II can log in as this user; empty if they cannot.
@@ -97,13 +96,12 @@ record RolesCheck(WatchdogSettings settings) {
 
     /// The roles for checks that the PostgreSQL of this host has. The check `replication` reports a server that does not answer.
     private List<String> checkRoles() {
-        ReplicationPlan plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
         List<String> roles = new ArrayList<>();
         for (Map.Entry<Integer, LocalServer> server :
                 ReplicationWiring.serversOf(settings).entrySet()) {
             try {
                 roles.addAll(
-                        new Prerequisites(plan, server.getKey(), server.getValue())
+                        local.of(server.getKey(), server.getValue())
                                 .rolesBeginningWith(DerivedLogins.CHECK_PREFIX));
             } catch (IOException _) {
                 return List.of();

@@ -7,17 +7,19 @@ import java.util.List;
 import java.util.Map;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
+import org.pgwatchdog.daemon.doctor.check.CheckLimits;
 import org.pgwatchdog.daemon.failover.ReplicationWiring;
 import org.pgwatchdog.daemon.wiring.UserFiles;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.Difference;
 import org.pgwatchdog.replication.PrimaryComparison;
 import org.pgwatchdog.replication.ReplicationPlan;
+import org.pgwatchdog.vip.TimeBudget;
 
 /// `standby-host`: this host has the primary's tablespace directories, software and configuration.
 record StandbyHostCheck(WatchdogSettings settings) {
-    /// @param limit after this time, no further login is attempted
-    List<CheckFinding> look(Duration limit) {
+    List<CheckFinding> look(TimeBudget time) {
+        Duration limit = CheckLimits.share(time.remaining(), CheckLimits.COMPARISON);
         ReplicationPlan plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
         Map<Integer, LocalServer> servers = ReplicationWiring.serversOf(settings);
         if (servers.isEmpty()) {
@@ -33,8 +35,7 @@ record StandbyHostCheck(WatchdogSettings settings) {
             } catch (IOException e) {
                 // That is normal on the primary's host. Other checks report failed logins.
                 findings.add(
-                        CheckFinding.skipped(
-                                "backend " + backend + " was not compared: " + e.getMessage()));
+                        notCompared("backend " + backend + " was not compared: " + e.getMessage()));
             }
         });
         return findings;
@@ -52,7 +53,16 @@ record StandbyHostCheck(WatchdogSettings settings) {
         return switch (difference.severity()) {
             case ERROR -> CheckFinding.fail(text, difference.remedy());
             case WARNING -> CheckFinding.warn(text, difference.remedy());
-            case NOT_COMPARED -> CheckFinding.skipped(text + "; " + difference.remedy());
+            case NOT_COMPARED ->
+                    CheckFinding.isTimeout(text)
+                            ? CheckFinding.warn(text, difference.remedy()).asTimeout()
+                            : CheckFinding.skipped(text + "; " + difference.remedy());
         };
+    }
+
+    static CheckFinding notCompared(String text) {
+        return CheckFinding.isTimeout(text)
+                ? CheckFinding.warn(text, LoginRemedy.UNREACHED).asTimeout()
+                : CheckFinding.skipped(text);
     }
 }

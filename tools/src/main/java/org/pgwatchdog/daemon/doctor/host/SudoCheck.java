@@ -1,6 +1,7 @@
 package org.pgwatchdog.daemon.doctor.host;
 
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.fail;
+import static org.pgwatchdog.daemon.doctor.check.CheckFinding.undecided;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,34 +41,41 @@ final class SudoCheck {
                 String behind =
                         ADDRESS.matcher(found.group(2).strip())
                                 .replaceAll(Matcher.quoteReplacement(address.orElse("0.0.0.0")));
-                refusal(found.group(1), PLACEHOLDER.matcher(behind).replaceAll("0"))
-                        .ifPresent(said ->
-                                findings.add(
-                                        fail(
-                                                key
-                                                        + ": sudo does not let "
-                                                        + System.getProperty("user.name")
-                                                        + " run this without a password: "
-                                                        + behind
-                                                        + said,
-                                                "add a NOPASSWD rule for it in /etc/sudoers.d")));
+                finding(
+                                key,
+                                behind,
+                                ask(found.group(1), PLACEHOLDER.matcher(behind).replaceAll("0")))
+                        .ifPresent(findings::add);
             }
         });
         return findings;
     }
 
-    /// What sudo says against the command; empty if it would run it, or if nobody can tell.
-    private static Optional<String> refusal(String sudo, String behind) {
-        CommandOutcome outcome =
-                new CommandRunner()
-                        .runQuietly(
-                                new CommandLine(
-                                        "sudo",
-                                        Path.of("/bin/sh"),
-                                        List.of("-c", "exec " + sudo + " -n -l " + behind)),
-                                LIMIT);
+    /// Empty if sudo would run the command, or if sudo could not be run.
+    static Optional<CheckFinding> finding(String key, String behind, CommandOutcome outcome) {
+        if (outcome instanceof CommandOutcome.TimedOut) {
+            return Optional.of(
+                    undecided(
+                            key + ": sudo -l timed out",
+                            "check that sudo -l responds for the service's user"));
+        }
+        String said = outcome.lastLine().isEmpty() ? "" : " (" + outcome.lastLine() + ")";
         return outcome instanceof CommandOutcome.Exited(int code, _) && code == 1
-                ? Optional.of(outcome.lastLine().isEmpty() ? "" : " (" + outcome.lastLine() + ")")
+                ? Optional.of(
+                        fail(
+                                key
+                                        + ": sudo does not let "
+                                        + System.getProperty("user.name")
+                                        + " run this without a password: "
+                                        + behind
+                                        + said,
+                                "add a NOPASSWD rule for it in /etc/sudoers.d"))
                 : Optional.empty();
+    }
+
+    private static CommandOutcome ask(String sudo, String behind) {
+        List<String> words = List.of("-c", "exec " + sudo + " -n -l " + behind);
+        return new CommandRunner()
+                .runQuietly(new CommandLine("sudo", Path.of("/bin/sh"), words), LIMIT);
     }
 }

@@ -33,7 +33,9 @@ record WitnessCheck(WatchdogSettings settings) {
             WitnessRecord record = store.read().record();
             return judge(place, record, Duration.ofNanos(System.nanoTime() - start)).alone();
         } catch (IOException failure) {
-            return fail(place + ": " + WitnessStore.why(failure), remedy(place)).alone();
+            return fail(place + ": " + WitnessStore.why(failure), remedy(place))
+                    .unlessTimeout()
+                    .alone();
         }
     }
 

@@ -68,14 +68,14 @@ class FailoverCheckTest {
     }
 
     @Test
-    void anUnknownPredictionIsAWarning() {
+    void anUnknownPredictionIsUndecided() {
         assertThat(
                         findings(
                                 "{failover:{ready:false,verdict:unknown,obstacle:'node 2 is silent'}}",
                                 -1))
                 .singleElement()
                 .satisfies(found -> {
-                    assertThat(found.result()).isEqualTo(Result.WARN);
+                    assertThat(found.result()).isEqualTo(Result.UNDECIDED);
                     assertThat(found.text()).contains("unknown", "node 2 is silent");
                 });
     }

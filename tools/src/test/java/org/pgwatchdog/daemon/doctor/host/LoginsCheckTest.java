@@ -37,6 +37,14 @@ class LoginsCheckTest {
         }
     }
 
+    @Test
+    void aLoginThatTimesOutIsUndecided() throws Exception {
+        try (var silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            assertThat(result(silent.getLocalPort(), "ALLOW_TO_FAILOVER"))
+                    .isEqualTo(Result.UNDECIDED);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -67,11 +75,15 @@ class LoginsCheckTest {
                         backend_hostname0 = '127.0.0.1'
                         backend_port0 = %d
                         backend_flag0 = '%s'
+                        sr_check_user = 'checker'
                         """
                                 .formatted(port, flag));
         if (WatchdogSettings.load(List.of(file), OptionalInt.of(0))
                 instanceof SettingsResult.Loaded(var settings, _)) {
-            return new LoginsCheck(settings).look().getFirst().result();
+            return new LoginsCheck(settings, LoginsCheck.survey(settings))
+                    .look()
+                    .getFirst()
+                    .result();
         }
         throw new IllegalStateException("the configuration is refused");
     }

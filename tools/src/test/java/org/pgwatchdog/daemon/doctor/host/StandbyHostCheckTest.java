@@ -20,6 +20,24 @@ final class StandbyHostCheckTest {
                 .containsExactly(Result.FAIL, Result.WARN, Result.SKIPPED);
     }
 
+    @Test
+    void aComparisonThatRanOutOfTimeIsUndecided() {
+        var unread =
+                new Difference(
+                        Severity.NOT_COMPARED, "shop (the time limit was reached)", "remedy");
+        var comparison =
+                new PrimaryComparison(
+                        new ReplicationPlan.Member(0, "pg1", 5432, "backend0"), List.of(unread));
+
+        assertThat(StandbyHostCheck.findings(1, comparison))
+                .extracting(CheckFinding::result)
+                .containsExactly(Result.UNDECIDED);
+        assertThat(StandbyHostCheck.notCompared("pg1: the login timed out after 2000 ms").result())
+                .isEqualTo(Result.UNDECIDED);
+        assertThat(StandbyHostCheck.notCompared("pg1: it is a standby").result())
+                .isEqualTo(Result.SKIPPED);
+    }
+
     private static List<Result> results(Severity... severities) {
         PrimaryComparison comparison =
                 new PrimaryComparison(

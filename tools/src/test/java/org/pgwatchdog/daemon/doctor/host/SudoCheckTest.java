@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
+import org.pgwatchdog.daemon.doctor.check.Result;
 
 /// With a program in the place of sudo that permits `/sbin/ip` alone, as a line in sudoers would.
 final class SudoCheckTest {
@@ -26,6 +30,13 @@ final class SudoCheckTest {
                         + directory.resolve("asked")
                         + "\n[ \"$1 $2 $3\" = '-n -l /sbin/ip' ] || { echo no rule; exit 1; }\n");
         assertThat(sudo.toFile().setExecutable(true)).isTrue();
+    }
+
+    @Test
+    void aSudoThatTimesOutIsUndecided() {
+        var late = new CommandOutcome.TimedOut(Duration.ofSeconds(5), "", List.of());
+        assertThat(SudoCheck.finding("if_up_cmd", "ip", late).map(CheckFinding::result))
+                .contains(Result.UNDECIDED);
     }
 
     @Test
