@@ -1,3 +1,4 @@
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -81,7 +82,7 @@ class OneArchive {
     }
 
     private static void write(Path out, Map<String, Entry> entries) throws IOException {
-        try (OutputStream file = Files.newOutputStream(out);
+        try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(out), 1 << 16);
                 JarOutputStream jar = new JarOutputStream(file)) {
             for (Map.Entry<String, Entry> named : entries.entrySet()) {
                 JarEntry entry = new JarEntry(named.getKey());
