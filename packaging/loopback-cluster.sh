@@ -1,9 +1,11 @@
 # Sourced, not run: the configuration of a cluster of three on loopback, as bench/run and
-# packaging/runtime need it. POSIX sh.
+# packaging/training.sh need it. POSIX sh.
+# shellcheck shell=sh
 
-# True if none of the ports of this cluster is taken, of TCP or UDP. $1: first port.
+# True if none of the ports of this cluster is taken, of TCP or UDP. $1: first port. The offsets from 40 on are those of
+# the stand-ins for PostgreSQL and PCP in packaging/training.sh.
 loopback_ports_are_free() {
-    for offset in 0 1 2 10 11 12 20 21 22 30 31 32; do
+    for offset in 0 1 2 10 11 12 20 21 22 30 31 32 40 41 43 44 45; do
         hex=$(printf ':%04X ' $(($1 + offset)))
         if cat /proc/net/tcp /proc/net/tcp6 /proc/net/udp /proc/net/udp6 2>/dev/null \
                 | awk '{print $2 " "}' | grep -q "$hex"; then
