@@ -21,6 +21,7 @@ import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.core.model.WatchdogConfig.Failover;
 import org.pgwatchdog.core.model.WatchdogConfig.Lease;
 import org.pgwatchdog.core.model.WitnessRecord;
+import org.pgwatchdog.core.rules.SafetyRules;
 
 /// Real cores with their simulated network, disks, virtual IP and witness store, for a simulation that supplies its own
 /// bridges and databases. The checks of leases, votes and the address run after every event. Times are milliseconds.
@@ -34,6 +35,7 @@ public final class CoreCluster {
     private static final Duration DEADTIME = Duration.ofSeconds(30);
     private static final Duration LEADER_DEADTIME = Duration.ofSeconds(3);
 
+    private final SafetyRules rules;
     private final SimCluster cluster;
     private final Function<Node, Consumer<Effect>> drivers;
 
@@ -48,7 +50,9 @@ public final class CoreCluster {
             long seed,
             int nodes,
             boolean promotesByRecord,
+            SafetyRules rules,
             Function<Node, Consumer<Effect>> drivers) {
+        this.rules = rules;
         this.drivers = drivers;
         Trace trace = new Trace(timeline, Optional.empty(), false);
         this.cluster =
@@ -101,7 +105,9 @@ public final class CoreCluster {
                         true,
                         false,
                         Failover.VOTE_LIFETIME_MIN,
-                        promotesByRecord),
+                        promotesByRecord,
+                        false,
+                        true),
                 withBackendOnEachNode(config.poolConfig()),
                 config.escalationPatience(),
                 Optional.of(lease));
@@ -120,7 +126,7 @@ public final class CoreCluster {
         Node node =
                 new Node(
                         cluster.host(config.localId().value()),
-                        SimulatedCore.real(config, firstCommandId, memory));
+                        SimulatedCore.with(rules).make(config, firstCommandId, memory));
         return SimulatedCore.watched(node.core, node::stepped);
     }
 

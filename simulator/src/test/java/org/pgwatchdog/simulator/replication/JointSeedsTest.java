@@ -2,6 +2,7 @@ package org.pgwatchdog.simulator.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,7 @@ final class JointSeedsTest {
     /// With two hosts and a witness store, an outdated backend status names a primary that has been replaced.
     @Test
     void aReplacedPrimaryInAnOutdatedStatusIsDetached() {
-        JointRun run = new JointRun(677, Mutant.NONE);
+        JointRun run = new JointRun(59, Mutant.NONE);
         assertThat(run.run()).isEmpty();
         assertThat(run.world.story).anyMatch(line -> line.contains("keeper 0: DETACH as PRIMARY"));
     }
@@ -120,6 +121,79 @@ final class JointSeedsTest {
             run.pass(30_000);
             world.faults.powerOn(second);
         });
+    }
+
+    @Test
+    void aNewLeaderWaitsForAPermitThatWasRenewedThroughTheThirdNode() {
+        assertThat(renewalsThroughTheThirdNode(Mutant.NONE)).isEmpty();
+        assertThat(renewalsThroughTheThirdNode(Mutant.IGNORES_THE_PROMISES_OF_ITS_VOTERS))
+                .anyMatch(complaint -> complaint.startsWith(Checker.TWO_WRITERS));
+    }
+
+    @Test
+    void aNewLeaderDoesNotWaitForAPermitThatHasExpired() {
+        JointRun run = new JointRun(0, Mutant.NONE);
+        SimPostgres primary = run.world.databases.get(0);
+        Optional<String> complaint =
+                run.run(() -> {
+                    assertThat(run.world.cluster.leads(primary.host.daemon.orElseThrow())).isTrue();
+                    run.world.faults.powerOff(primary);
+                    assertThat(orderFailoverAfterElection(run)).as("milliseconds").isLessThan(200);
+                    run.pass(20_000);
+                    run.world.faults.powerOn(primary);
+                });
+        assertThat(complaint).isEmpty();
+    }
+
+    private static List<String> renewalsThroughTheThirdNode(Mutant mutant) {
+        return LongStream.of(0, 2, 4, 6)
+                .mapToObj(seed -> renewalThroughTheThirdNode(new JointRun(seed, mutant)))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /// The leader, on the primary's host, is separated from one follower, whose promise expires. Then the leader is killed, so
+    /// that the other follower votes at once, and its host is isolated while the primary still has a permit.
+    private static Optional<String> renewalThroughTheThirdNode(JointRun run) {
+        World world = run.world;
+        SimHost old = world.hosts.get(0);
+        return run.run(() -> {
+            long end = world.now() + 20_000;
+            old.separatedUntil[1] = end;
+            world.hosts.get(1).separatedUntil[0] = end;
+            world.cluster.networkChanged();
+            run.pass(3500);
+            old.killDaemon();
+            run.pass(150);
+            old.isolatedUntil = end;
+            world.cluster.networkChanged();
+            long _ = orderFailoverAfterElection(run);
+            run.pass(20_000);
+            old.startDaemon();
+        });
+    }
+
+    /// Has an operator detach backend 0 as soon as there is a new leader.
+    ///
+    /// @return how long the leader then waited before it let its bridge promote a standby
+    private static long orderFailoverAfterElection(JointRun run) {
+        World world = run.world;
+        SimPostgres old = world.databases.get(0);
+        long end = world.now() + 15_000;
+        while (world.cluster.leader().isEmpty() && world.now() < end) {
+            run.pass(10);
+        }
+        run.pass(50);
+        long ordered = world.now();
+        world.cluster.detach(old.id);
+        while (!world.cluster.isFailingOver() && world.now() < end) {
+            run.pass(10);
+        }
+        if (world.cluster.isFailingOver() && old.isPrimary() && !old.isSuspended()) {
+            throw new Checker.Complaint(
+                    Checker.TWO_WRITERS, "the failover begins while the old primary has a permit");
+        }
+        return world.now() - ordered;
     }
 
     @Test

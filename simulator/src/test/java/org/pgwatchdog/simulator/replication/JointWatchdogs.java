@@ -31,6 +31,7 @@ final class JointWatchdogs implements Watchdogs {
                         seed,
                         world.plan.size(),
                         world.mutant != Mutant.RESUMES_A_PRIMARY_WITHOUT_THE_RECORD,
+                        world.mutant.forCore(),
                         this::started);
         this.decided = new ClusterView(true, false, 0, world.plan.names().keySet());
         for (SimPostgres database : world.databases) {

@@ -1,7 +1,9 @@
 package org.pgwatchdog.simulator.replication;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.pgwatchdog.core.rules.SafetyRules;
 import org.pgwatchdog.database.WalPosition;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Confirmations;
@@ -48,13 +50,27 @@ enum Mutant {
     TRUSTS_THE_NAME_OF_A_WAL_SENDER(Checker.UNTRUE_RECORD),
     REWINDS_WITHOUT_THE_BOUND(Checker.OVERWRITTEN),
     OVERLOOKS_LOCAL_COMMITS(Checker.EXCESSIVE_LOSS),
-    LOWERS_THE_COUNT_IN_THE_SETTING_FIRST(Checker.UNTRUE_RECORD);
+    LOWERS_THE_COUNT_IN_THE_SETTING_FIRST(Checker.UNTRUE_RECORD),
+    IGNORES_THE_PROMISES_OF_ITS_VOTERS(Checker.TWO_WRITERS);
 
     /// How the checker's complaint begins.
     final String complaint;
 
     Mutant(String complaint) {
         this.complaint = complaint;
+    }
+
+    /// The rules of the watchdog's core.
+    SafetyRules forCore() {
+        if (this != IGNORES_THE_PROMISES_OF_ITS_VOTERS) {
+            return SafetyRules.STANDARD;
+        }
+        return new SafetyRules() {
+            @Override
+            public Duration reportedPermit(Duration rest) {
+                return Duration.ZERO;
+            }
+        };
     }
 
     /// What `Succession` is told.

@@ -81,7 +81,8 @@ public final class LocalNodeInfo {
                         Duration.ofMillis(
                                 cluster.now().since(cluster.local().startedAt()).toMillis())),
                 cluster.guard().report(),
-                Optional.empty());
+                Optional.empty(),
+                cluster.permits().inherited().remaining());
     }
 
     private LeaseStanding lease() {

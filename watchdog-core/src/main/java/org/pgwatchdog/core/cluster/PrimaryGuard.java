@@ -178,6 +178,7 @@ public final class PrimaryGuard {
                     permits.isLimited() && !isIndispensable()
                             ? cluster.lease().ends()
                             : MonotonicTime.NEVER;
+            permits.inherited().granted(cluster.lease().ends());
             permit(permits.allowedOf(guarded), end);
             end(permits.endingOf(report()), permits.isOrderly());
         } else if (isIndispensable() && until.equals(MonotonicTime.ZERO)) {

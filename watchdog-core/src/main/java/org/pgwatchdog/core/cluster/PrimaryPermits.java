@@ -10,7 +10,6 @@ import org.pgwatchdog.core.message.PrimaryPermit;
 import org.pgwatchdog.core.message.PrimaryRole;
 import org.pgwatchdog.core.model.BackendState;
 import org.pgwatchdog.core.model.BackendStatuses;
-import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 
@@ -47,6 +46,7 @@ public final class PrimaryPermits {
 
     private final ClusterState cluster;
     private final ReportedPrimaries reports;
+    private final InheritedPermits inherited;
     private final TreeMap<NodeId, Grant> grants = new TreeMap<>();
 
     /// The time by which all permits of earlier leaders have expired.
@@ -88,6 +88,11 @@ public final class PrimaryPermits {
     PrimaryPermits(ClusterState cluster) {
         this.cluster = cluster;
         this.reports = new ReportedPrimaries(cluster);
+        this.inherited = new InheritedPermits(cluster);
+    }
+
+    InheritedPermits inherited() {
+        return inherited;
     }
 
     /// What the leader knows about the permit of one node.
@@ -121,14 +126,7 @@ public final class PrimaryPermits {
         certain = false;
         resumesUntil = MonotonicTime.ZERO;
         vacantSince = MonotonicTime.NEVER;
-        Duration longest =
-                Durations.longer(cluster.lease().asks(), cluster.voter().record().promise());
-        for (RemoteNode node : cluster.remotes()) {
-            Duration promise =
-                    node.lease().map(said -> said.record().promise()).orElse(Duration.ZERO);
-            longest = Durations.longer(longest, promise);
-        }
-        earlierEnd = cluster.now().plus(cluster.rules().inheritedPermit(longest));
+        earlierEnd = inherited.elected();
         if (replaced != NONE) {
             noteReplaced();
         }
@@ -136,6 +134,9 @@ public final class PrimaryPermits {
 
     /// Records a node's answer to a beacon.
     void answered(RemoteNode from, int id) {
+        if (cluster.now().isBefore(earlierEnd)) {
+            earlierEnd = earlierEnd.earlierOf(inherited.answered(from));
+        }
         if (from.databases().isEmpty()) {
             return;
         }
@@ -230,7 +231,10 @@ public final class PrimaryPermits {
     private boolean staysHolder(int backend) {
         PrimaryRole latest = reports.latest();
         boolean superseded =
-                certain && latest != null && latest.backend() == primary() && reports.isOutdated(backend);
+                certain
+                        && latest != null
+                        && latest.backend() == primary()
+                        && reports.isOutdated(backend);
         return backend == holder && !superseded;
     }
 
@@ -266,12 +270,13 @@ public final class PrimaryPermits {
         Duration rest = isLimited() ? Duration.ZERO : PrimaryPermit.UNLIMITED;
         if (isLimited()
                 && known != null
-                && cluster.now().since(known.at()).compareTo(cluster.lease().asks()) < 0
+                && hasAnsweredRecently(node)
                 && isDecided()
                 && cluster.lease().permits()) {
             MonotonicTime ends = cluster.lease().ends();
             rest = known.at().isBefore(ends) ? ends.since(known.at()) : Duration.ZERO;
             grants.put(node.id(), new Grant(known.answered(), known.at(), ends));
+            inherited.granted(ends);
         }
         return Optional.of(
                 new PrimaryPermit(
@@ -331,7 +336,8 @@ public final class PrimaryPermits {
         boolean sure = holder != NONE && reports.runsAsPrimary(holder);
         return said.get().primaries().stream()
                 .map(PrimaryRole::backend)
-                .filter(id -> !staysHolder(id) && (reports.isOutdated(id) || (sure && !isAttached(id))))
+                .filter(id ->
+                        !staysHolder(id) && (reports.isOutdated(id) || (sure && !isAttached(id))))
                 .toList();
     }
 
@@ -422,6 +428,25 @@ public final class PrimaryPermits {
         return replacedBy(request) != NONE;
     }
 
+    /// Whether this request would terminate a primary that is running and has a permit, so that it may still be serving clients.
+    boolean endsRunningPrimary(FailoverRequest request) {
+        int old = replacedBy(request);
+        if (old == NONE || old != holder || replaced != NONE || !isLimited()) {
+            return false;
+        }
+        return cluster.guard().report().filter(said -> said.hasPrimary(old)).isPresent()
+                || cluster.remotes().stream()
+                        .filter(node -> reports.isPresent(node) && hasAnsweredRecently(node))
+                        .flatMap(node -> node.databases().stream())
+                        .anyMatch(said -> said.hasPrimary(old));
+    }
+
+    private boolean hasAnsweredRecently(RemoteNode node) {
+        Grant known = grants.get(node.id());
+        return known != null
+                && cluster.now().since(known.at()).compareTo(cluster.lease().asks()) < 0;
+    }
+
     /// Whether a failover may be carried out. This is the case if it replaces no primary, or if the old primary can no
     /// longer accept writes. Otherwise the fencing of the old primary begins, and the caller must ask again later.
     ///
@@ -452,7 +477,8 @@ public final class PrimaryPermits {
     private void noteReplaced() {
         replacedUntil = permittedUntil(replaced);
         successorsTold = false;
-        heldBefore = isLimited() && reports.current().stream().anyMatch(each -> each.holds(replaced));
+        heldBefore =
+                isLimited() && reports.current().stream().anyMatch(each -> each.holds(replaced));
     }
 
     private boolean isReplaceable() {

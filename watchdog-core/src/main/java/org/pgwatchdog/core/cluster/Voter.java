@@ -84,6 +84,7 @@ public final class Voter {
         found.promisedTo()
                 .ifPresent(holder -> {
                     boundUntil = cluster.now().plus(cluster.rules().remembered(found.promise()));
+                    cluster.permits().inherited().promised(holder, boundUntil);
                     if (found.lingers() || holder.equals(cluster.localId())) {
                         // A leader that has handed over to that node may still have the VIP.
                         outgoing.beginUnknown(holder, boundUntil);
@@ -271,6 +272,7 @@ public final class Voter {
                 record.voted(term, successor, length)
                         .lingering(addressMayLinger(cluster.remote(successor)));
         boundUntil = cluster.rules().boundUntil(cluster.now(), length);
+        cluster.permits().inherited().promised(successor, boundUntil);
         store();
         return term;
     }
@@ -320,6 +322,7 @@ public final class Voter {
         VoteRecord next = promise.lingering(waitsAfterDeathOf(node));
         record = next;
         boundUntil = cluster.rules().boundUntil(cluster.now(), next.promise());
+        cluster.permits().inherited().promised(node.id(), boundUntil);
         UnsentReply answer = new UnsentReply(next, node.id(), id, vote);
         if (stored.equals(next)) {
             give(answer);

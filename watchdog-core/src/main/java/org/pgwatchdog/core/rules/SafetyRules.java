@@ -195,6 +195,13 @@ public interface SafetyRules {
         return longest;
     }
 
+    /// How long permits of earlier leaders may last according to one voter.
+    ///
+    /// @param rest what that voter has reported
+    default Duration reportedPermit(Duration rest) {
+        return rest;
+    }
+
     /// Until when the promise in a witness store forbids another node to change the record: for its whole length from when
     /// that node first saw this version. The holder counts from when it sent the write, which was earlier.
     default MonotonicTime witnessBoundUntil(MonotonicTime firstSeen, Duration promise) {

@@ -27,6 +27,7 @@ public final class ExtensionPayload {
     private static final String OVERLAPS = "Overlaps";
     private static final String HAS_VIP = "HasVip";
     private static final String AGE = "AgeMs";
+    private static final String EARLIER_PERMITS = "EarlierPermitsMs";
     private static final String CLOCK = "ClockMs";
     private static final String TICK = "ClockTick";
     private static final String VIP_OK = "VipOk";
@@ -53,6 +54,7 @@ public final class ExtensionPayload {
         extension.age().ifPresent(age -> out.field(AGE, age.toMillis()));
         extension.databases().ifPresent(said -> PrimaryPayload.write(out, said));
         extension.permit().ifPresent(permit -> PrimaryPayload.write(out, permit));
+        extension.earlierPermits().ifPresent(rest -> out.field(EARLIER_PERMITS, rest.toMillis()));
         aside.stamp().ifPresent(time -> write(out, time));
         aside.vip().ifPresent(reach -> write(out, reach));
         aside.place()
@@ -159,7 +161,8 @@ public final class ExtensionPayload {
                         lease(object),
                         duration(object, AGE, AGE_MAX),
                         PrimaryPayload.databases(object),
-                        PrimaryPayload.permit(object)));
+                        PrimaryPayload.permit(object),
+                        duration(object, EARLIER_PERMITS, MILLIS_MAX)));
     }
 
     private static Optional<LeaseStanding> lease(JsonObject object) {

@@ -72,7 +72,8 @@ final class ExtensionCodecTest {
                                                         List.of(0),
                                                         List.of(2),
                                                         true,
-                                                        List.of())))));
+                                                        List.of())),
+                                        Optional.of(Duration.ofMillis(750)))));
         assertThat(codec.decode(codec.encode(4, beacon))).isEqualTo(beacon);
     }
 
