@@ -1,9 +1,13 @@
 package org.pgwatchdog.daemon.bridge;
 
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
+import org.pgwatchdog.bridge.conf.TimeoutFactor;
 import org.pgwatchdog.bridge.health.BackendTarget;
 import org.pgwatchdog.bridge.health.HealthCheckTimes;
+import org.pgwatchdog.bridge.health.HealthLimits;
 import org.pgwatchdog.bridge.health.Login;
 import org.pgwatchdog.session.PoolPassword;
 
@@ -23,6 +27,29 @@ public record BackendTargets(List<BackendTarget> targets, Login replication) {
                         .map(one -> targetOf(bridge, one, secrets))
                         .toList(),
                 loginOf("sr_check_password", bridge.replication().login(), bridge, secrets));
+    }
+
+    /// The backends with longer time limits for their checks.
+    List<BackendTarget> targets(TimeoutFactor factor) {
+        return targets.stream()
+                .map(one ->
+                        new BackendTarget(
+                                one.id(),
+                                one.host(),
+                                one.port(),
+                                one.applicationName(),
+                                one.login(),
+                                new HealthCheckTimes(
+                                        one.times().period(),
+                                        longer(one.times().timeout(), factor),
+                                        one.times().maxRetries(),
+                                        one.times().retryDelay(),
+                                        longer(one.times().connectTimeout(), factor))))
+                .toList();
+    }
+
+    private static Duration longer(Duration timeout, TimeoutFactor factor) {
+        return Collections.min(List.of(factor.applyTo(timeout), HealthLimits.TIME_MAX));
     }
 
     private static BackendTarget targetOf(

@@ -72,6 +72,7 @@ final class NodeCluster implements Cluster, Nodes {
     private final PoolBridge bridge;
     private final ClientHold clients;
     private final ClusterObstacles obstacles;
+    private final Duration heard;
     private final Maintenance maintenance;
     private final RestartNotices restarts = new RestartNotices(this, System::nanoTime);
     private final Map<Integer, Beside> beside = new ConcurrentHashMap<>();
@@ -86,6 +87,7 @@ final class NodeCluster implements Cluster, Nodes {
             PoolBridge bridge,
             ClientHold clients) {
         this.clients = clients;
+        this.heard = settings.timeoutFactor().applyTo(HEARD);
         this.obstacles = ClusterObstacles.of(settings);
         this.settings = settings;
         this.node = node;
@@ -169,7 +171,7 @@ final class NodeCluster implements Cluster, Nodes {
                 .flatMap(now ->
                         nodesBeside(backend).stream().flatMap(id -> now.node(id.value()).stream()))
                 .filter(one -> one.reachable() && one.kind() == NodeSnapshot.Kind.PGWATCHDOG)
-                .anyMatch(one -> one.lastHeard().orElse(Duration.ZERO).compareTo(HEARD) < 0);
+                .anyMatch(one -> one.lastHeard().orElse(Duration.ZERO).compareTo(heard) < 0);
     }
 
     @Override

@@ -51,7 +51,7 @@ public final class ReplicationWiring {
         FailoverLimitSettings limits = settings.failoverLimits();
         return new FailoverLimits(
                 limits.maxLossBytes(),
-                limits.stallTimeout(),
+                settings.timeoutFactor().applyTo(limits.stallTimeout()),
                 switch (settings.synchronous()) {
                     case OFF -> SynchronousMode.OFF;
                     case ON -> SynchronousMode.ON;

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.pgwatchdog.bridge.conf.TimeoutFactor;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.vip.SystemCalls;
@@ -30,6 +31,7 @@ public final class SystemdNotifier implements AutoCloseable {
     private volatile Supplier<CompletableFuture<?>> core =
             () -> CompletableFuture.completedFuture("");
     private volatile boolean stopping;
+    private final Optional<Duration> watchdogTime;
     private final Optional<PeriodicWatch> pulse;
 
     /// @param environment the environment of this process
@@ -40,13 +42,22 @@ public final class SystemdNotifier implements AutoCloseable {
                 Optional.ofNullable(environment.get("WATCHDOG_PID"))
                         .map(wanted -> wanted.equals(Long.toString(pid)))
                         .orElse(true);
-        pulse =
+        watchdogTime =
                 Optional.ofNullable(environment.get("WATCHDOG_USEC"))
                         .filter(_ -> meant && socket.isPresent())
                         .filter(text -> text.matches("[1-9][0-9]{0,15}"))
-                        .map(text -> Duration.ofNanos(Long.parseLong(text) * 1000))
+                        .map(text -> Duration.ofNanos(Long.parseLong(text) * 1000));
+        pulse =
+                watchdogTime
                         .map(time -> Durations.part(time, 1, SIGNS_OF_LIFE))
                         .map(period -> new PeriodicWatch("service-watchdog", this::beat, period));
+    }
+
+    /// Asks systemd to multiply `WatchdogSec=`, so that a host that stalls does not lose its daemon. Versions before 233 ignore this.
+    public void extendWatchdogTime(TimeoutFactor factor) {
+        watchdogTime
+                .filter(_ -> factor.value() > 1)
+                .ifPresent(time -> tell("WATCHDOG_USEC=" + factor.applyTo(time).toNanos() / 1000));
     }
 
     /// Whether systemd expects reports.

@@ -61,7 +61,8 @@ record ClusterSection(ConfigValues configValues) {
                             WitnessSettings.KEY,
                             text -> WitnessSettings.parse(text, Optional.empty()).isPresent(),
                             "s3://BUCKET/FOLDER, or the absolute path of a directory that both hosts mount"),
-                    Parameter.limitedTime("leader_deadtime", Duration.ofMillis(500), ""));
+                    Parameter.limitedTime("leader_deadtime", Duration.ofMillis(500), ""),
+                    TimeoutFactor.PARAMETER);
 
     /// The configured nodes; empty after a problem.
     List<NodeAddress> nodes() {

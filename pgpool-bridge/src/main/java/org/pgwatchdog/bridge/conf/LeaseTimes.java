@@ -18,7 +18,8 @@ record LeaseTimes(ConfigValues configValues) {
     /// @param length `vip_lease`, or its default
     Lease withLength(Duration length) {
         Duration deadtime = LifecheckSection.deadtime(configValues);
-        Duration shorter = leaderDeadtime().orElse(deadtime);
+        Duration shorter =
+                leaderDeadtime().map(TimeoutFactor.of(configValues)::applyTo).orElse(deadtime);
         boolean helps = Lease.defaultLength(shorter).compareTo(length) < 0;
         return new Lease(
                 length, deadtime, helps ? Optional.of(Lease.of(shorter)) : Optional.empty());

@@ -124,6 +124,11 @@ public record WatchdogSettings(
                                 effective));
     }
 
+    /// `timeout_factor`. It has already been applied to the lease in [#cluster], but not to any other time.
+    public TimeoutFactor timeoutFactor() {
+        return TimeoutFactor.of(values());
+    }
+
     /// Which peers may connect without TLS.
     public PeerTlsMode peerTls() {
         return PeerTlsMode.of(values());

@@ -26,6 +26,8 @@ final class LeaseTimesTest {
                     wd_heartbeat_deadtime = 2.5                             | 2.5     | 2.5
                     wd_lifecheck_method = 'query'                           | 30      | 3
                     leader_deadtime = 10s                                   | 30      | 10
+                    timeout_factor = 4                                      | 30      | 12
+                    'timeout_factor = 8;leader_deadtime = 10s'              | 30      | 30
                     leader_deadtime = 30s                                   | 30      | 30
                     vip_lease = 15s                                         | 30      | 30
                     'vip_lease = 15s;leader_deadtime = 6s'                  | 30      | 6
