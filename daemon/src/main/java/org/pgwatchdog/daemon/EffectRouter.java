@@ -105,6 +105,7 @@ final class EffectRouter implements CoreLoop.Route<Event, Effect> {
             case Effect.RunFailover(var operation, var resume) ->
                     drivers.pool().runFailover(operation, resume);
             case Effect.RestoreQuarantined _ -> drivers.pool().restoreQuarantined();
+            case Effect.ReviewFailover(int primary) -> drivers.pool().reviewFailover(primary);
             case Effect.ResubmitQuarantined _ -> drivers.pool().resubmitQuarantined();
             case Effect.RunClusterCommand(var from, var command) ->
                     drivers.pool().run(from, command);

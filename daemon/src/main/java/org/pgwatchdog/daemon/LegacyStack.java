@@ -175,6 +175,9 @@ final class LegacyStack implements ProtocolStack {
     @Override
     public boolean offer(Event event) {
         return switch (event) {
+            case Event.FailoverWanted(_, var request, _)
+                    when request.has(FailoverRequest.WITHDRAWN) ->
+                    true;
             case Event.FailoverWanted(var ticket, var request, var reason)
                     when request.has(FailoverRequest.PROMOTE) -> {
                 Optional<FailoverRequest> detachment =

@@ -100,6 +100,7 @@ class EffectRouterTest {
                 new Effect.RoleChanged(PoolRole.FOLLOWER, Optional.empty()),
                 new Effect.RestoreQuarantined(),
                 new Effect.ResubmitQuarantined(),
+                new Effect.ReviewFailover(0),
                 new Effect.RunClusterCommand(
                         ONE, new ClusterCommand(ClusterCommand.LOGROTATE, List.of())),
                 new Effect.RecoveryMode(true),
@@ -131,6 +132,7 @@ class EffectRouterTest {
                         "role FOLLOWER",
                         "restore",
                         "resubmit",
+                        "review 0",
                         "run LOGROTATE_CLUSTER",
                         "recovery true",
                         "drain 12",
@@ -151,7 +153,7 @@ class EffectRouterTest {
     @Test
     void everyKindOfEffectIsCoveredAbove() {
         // The two tests above have one of each but Notice, which has a test of its own.
-        assertThat(Effect.class.getPermittedSubclasses()).hasSize(30);
+        assertThat(Effect.class.getPermittedSubclasses()).hasSize(31);
     }
 
     @Test
@@ -335,6 +337,11 @@ class EffectRouterTest {
         @Override
         public void roleChanged(PoolRole role, Optional<BackendStatuses> known) {
             done.add("role " + role);
+        }
+
+        @Override
+        public void reviewFailover(int primary) {
+            done.add("review " + primary);
         }
 
         @Override

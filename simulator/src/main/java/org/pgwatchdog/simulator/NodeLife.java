@@ -373,13 +373,18 @@ final class NodeLife {
             case Effect.ControlReply(long client, _, _) -> answerOperator(client);
             case Effect.SyncBackends(var statuses) -> bridge.ifPresent(it -> it.sync(statuses));
             case Effect.RunFailover(var operation, var resume) ->
-                    bridge.ifPresent(it -> it.run(operation, resume));
+                    bridge.ifPresentOrElse(
+                            it -> it.run(operation, resume),
+                            () -> cluster.databaseChecker.announced(this, operation));
             case Effect.RoleChanged(var role, var known) ->
                     bridge.ifPresent(it -> it.roleChanged(role, known));
             case Effect.FailoverAnswered(var ticket, var result) ->
                     bridge.ifPresent(it -> it.answered(ticket, result));
             case Effect.RestoreQuarantined _, Effect.ResubmitQuarantined _ ->
                     bridge.ifPresent(SimBridge::resubmit);
+            case Effect.ReviewFailover _ -> {
+                // Only the simulation with managed replication reviews votes.
+            }
             case Effect.YieldVip _ -> routes.endChanges();
             case Effect.PermitPrimary(var backends, var until) ->
                     cluster.primaries.permit(

@@ -74,7 +74,7 @@ final class DatabaseMutantsTest {
                                     }
                                 }));
         assertThat(caught.kind()).isEqualTo(SimulationResult.Kind.LIVENESS);
-        assertThat(caught.detail()).contains("the book");
+        assertThat(caught.detail()).containsAnyOf("the book", "nobody was promoted");
     }
 
     @Test

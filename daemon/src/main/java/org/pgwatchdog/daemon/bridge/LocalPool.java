@@ -22,6 +22,9 @@ public interface LocalPool {
     /// Changes the local pgpool according to the operation. Another node runs the operator's commands for the cluster.
     void followFailover(FailoverOperation operation);
 
+    /// Only a node with `manage_replication` is asked.
+    default void reviewFailover(int primary) {}
+
     void resubmitQuarantined();
 
     void restoreQuarantined();

@@ -141,7 +141,8 @@ record ClusterSection(ConfigValues configValues) {
                         bridge.clusteringMode().isReplicatedByPgpool(),
                         VoteLifetime.of(poolConfig),
                         SynchronousSetting.isInEffect(configValues),
-                        PrimaryAddressSettings.name(configValues).isPresent()),
+                        PrimaryAddressSettings.name(configValues).isPresent(),
+                        configValues.flag(ReplicationSettings.MANAGE)),
                 poolConfig,
                 longer(ESCALATION_PATIENCE_MIN, VipSection.raisingTimeout(configValues)),
                 Optional.of(vipLease)

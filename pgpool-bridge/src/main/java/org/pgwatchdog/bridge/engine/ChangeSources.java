@@ -184,6 +184,7 @@ final class ChangeSources {
                         desired ->
                                 desired.origin() == DesiredChange.Origin.HEALTH
                                         && !desired.isConfirmed());
+                desiredChanges.withdrawVote(primary);
             }
         }
     }
@@ -241,6 +242,7 @@ final class ChangeSources {
                 DesiredChange.Aim.DETACH,
                 backend,
                 desired -> !desired.isConfirmed() && !desired.isUnclear());
+        desiredChanges.withdrawVote(backend);
     }
 
     boolean isFailing(int backend) {

@@ -4,9 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.effect.NoticeLevel;
+import org.pgwatchdog.core.message.FailoverKind;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.FailoverResult;
 import org.pgwatchdog.core.model.MonotonicTime;
@@ -21,6 +24,9 @@ final class DesiredChanges {
     private final AllBackendsUnreachable blackout;
     private final AttachChecks checks;
     private final List<DesiredChange> desiredChanges = new ArrayList<>();
+
+    /// The attached backends against which this node has voted. A vote outlives its request if that ends in a quarantine.
+    private final Set<Integer> votes = new TreeSet<>();
 
     DesiredChanges(
             EngineState state,
@@ -124,6 +130,17 @@ final class DesiredChanges {
         find(aim, backend)
                 .filter(which)
                 .ifPresent(desired -> end(desired, true, "the request was withdrawn"));
+    }
+
+    /// Tells the leader that a backend against which this node has voted answers again. Otherwise that vote and a later one of
+    /// another node could form a majority, although the two nodes never saw a failure at the same time.
+    void withdrawVote(int backend) {
+        if (votes.remove(backend) && state.isReplicationManaged()) {
+            var request =
+                    new FailoverRequest(
+                            FailoverKind.DEGENERATE, FailoverRequest.WITHDRAWN, List.of(backend));
+            state.act(new BridgeAction.Want(state.freshToken(), request, "it answers again"));
+        }
     }
 
     // Progress of the changes.
@@ -283,6 +300,9 @@ final class DesiredChanges {
             // There is a leader again since the other backends were asked.
             probeAgain(desired);
             return;
+        }
+        if (accuses(desired)) {
+            votes.add(desired.backend());
         }
         long ticket = state.freshToken();
         desired.asking(
@@ -472,6 +492,7 @@ final class DesiredChanges {
     /// Ends the changes that the cluster's backend status shows, and those that have become impossible; called in each
     /// step.
     void compareWithCluster() {
+        votes.removeIf(state.backends()::isDown);
         for (DesiredChange desired : List.copyOf(desiredChanges)) {
             Optional<String> hindrance = state.hindrance(desired.request());
             if (state.backends().conformsTo(desired.request())) {

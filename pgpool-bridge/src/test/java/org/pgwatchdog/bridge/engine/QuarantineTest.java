@@ -38,6 +38,21 @@ final class QuarantineTest {
     }
 
     @Test
+    void withManagedReplicationAVoteIsWithdrawnOnceEvenAfterAQuarantine() {
+        EngineRun managed = EngineRun.managed(Backends.streaming("..."));
+        managed.follows("uuu", 0);
+        managed.seen("aaa", 0);
+        managed.send(new BridgeEvent.BackendFailed(1, "no route to host"));
+        managed.answer(FailoverResult.CONSENSUS_MAY_FAIL);
+
+        managed.send(new BridgeEvent.BackendHealthy(1));
+        managed.send(new BridgeEvent.BackendHealthy(1));
+
+        assertThat(managed.wanted())
+                .containsExactly(detach(1, 0), detach(1, FailoverRequest.WITHDRAWN));
+    }
+
+    @Test
     void standbyOnASilentHostIsKeptFromClientsAtOnceAndVotedOnAfterAMinute() {
         run.follows("uuu", 0);
         run.seen("aaa", 0);

@@ -54,6 +54,7 @@ final class JointNode {
             case Effect.RunFailover(var operation, var resume) ->
                     bridge.offer(new BridgeEvent.RunFailover(operation, resume));
             case Effect.RestoreQuarantined _ -> bridge.offer(new BridgeEvent.RestoreQuarantined());
+            case Effect.ReviewFailover(int primary) -> bridge.review(primary);
             case Effect.ResubmitQuarantined _ -> bridge.resubmitQuarantined();
             case Effect.PermitPrimary(var backends, var until) -> {
                 long end = core.virtual(until);

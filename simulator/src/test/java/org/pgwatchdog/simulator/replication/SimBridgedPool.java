@@ -107,6 +107,14 @@ final class SimBridgedPool {
         offer(new BridgeEvent.ResubmitQuarantined());
     }
 
+    /// The safety of the cluster must depend neither on the result of a review nor on its duration.
+    void review(int primary) {
+        String objection = world.chance.below(4) == 0 ? "it is only slow" : "";
+        daemon.after(
+                world.chance.below(2000),
+                () -> core.offer(new Event.FailoverReviewed(primary, objection)));
+    }
+
     void serverDied(int backend) {
         offer(new BridgeEvent.ServerDied(backend, "PostgreSQL has died"));
         daemon.hurry();

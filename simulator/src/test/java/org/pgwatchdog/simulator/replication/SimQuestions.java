@@ -50,6 +50,10 @@ final class SimQuestions {
         return database.standby ? BackendRole.STANDBY : BackendRole.PRIMARY;
     }
 
+    BackendRole roleOf(int backend) {
+        return roleOf(daemon.host, world.databases.get(backend));
+    }
+
     Login login(int backend) {
         return login(daemon.host, world.databases.get(backend));
     }

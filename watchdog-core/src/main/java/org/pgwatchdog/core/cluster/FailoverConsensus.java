@@ -1,8 +1,11 @@
 package org.pgwatchdog.core.cluster;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
+import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.message.FailoverKind;
 import org.pgwatchdog.core.message.FailoverRequest;
@@ -16,6 +19,9 @@ import org.pgwatchdog.core.model.WatchdogConfig;
 public final class FailoverConsensus {
     /// Failovers that are voted on at the same time; with one more, the oldest ballot is dropped.
     private static final int BALLOTS_MAX = 256;
+
+    /// How long the leader waits for its review of a vote. Then the vote applies without it.
+    private static final Duration REVIEW_MAX = Duration.ofSeconds(8);
 
     private final ClusterState cluster;
     private final List<Ballot> ballots = new ArrayList<>();
@@ -40,9 +46,16 @@ public final class FailoverConsensus {
         /// More than the voters only if a node may vote several times (`allow_multiple_failover_requests_from_node`).
         private int count;
 
+        /// When the review of this vote ends at the latest; zero while it is not being reviewed.
+        private MonotonicTime reviewUntil = MonotonicTime.ZERO;
+
         Ballot(FailoverRequest first, MonotonicTime since) {
             this.first = first;
             this.since = since;
+        }
+
+        boolean isInReview() {
+            return !reviewUntil.equals(MonotonicTime.ZERO);
         }
 
         boolean isFromIsolatedLeader(ClusterState cluster) {
@@ -92,10 +105,18 @@ public final class FailoverConsensus {
         if (!duplicate || allowMultiple) {
             ballot.count++;
         }
-        // A witness store sees no backend. While it stands in for a node, it agrees.
-        int required = cluster.votesRequired() - (cluster.witness().vouches() ? 1 : 0);
-        String votes = ballot.count + " of " + required + " votes, from nodes " + ballot.voters;
-        if (ballot.count >= required) {
+        String votes = votesOf(ballot);
+        if (ballot.count >= required() && needsReview(ballot)) {
+            if (!ballot.isInReview()) {
+                ballot.reviewUntil = cluster.now().plus(REVIEW_MAX);
+                cluster.out().add(new Effect.ReviewFailover(cluster.primary()));
+            }
+            return new Decision(
+                    FailoverResult.BUILDING_CONSENSUS,
+                    request,
+                    votes + "; the primary is still running, so the leader checks it again");
+        }
+        if (ballot.count >= required()) {
             ballots.remove(ballot);
             return proceed(ballot.first, votes);
         }
@@ -104,6 +125,70 @@ public final class FailoverConsensus {
                         ? FailoverResult.CONSENSUS_MAY_FAIL
                         : FailoverResult.BUILDING_CONSENSUS;
         return new Decision(result, request, votes);
+    }
+
+    /// A witness store sees no backend. While it stands in for a node, it agrees.
+    private int required() {
+        return cluster.votesRequired() - (cluster.witness().vouches() ? 1 : 0);
+    }
+
+    private String votesOf(Ballot ballot) {
+        return ballot.count + " of " + required() + " votes, from nodes " + ballot.voters;
+    }
+
+    private boolean needsReview(Ballot ballot) {
+        return cluster.config().failover().reviewsVotes()
+                && cluster.permits().endsRunningPrimary(ballot.first);
+    }
+
+    /// Removes the vote of a node whose check has succeeded again.
+    public void withdraw(FailoverRequest request, NodeId voter) {
+        for (Ballot ballot : List.copyOf(ballots)) {
+            if (ballot.isFor(request) && ballot.voters.remove(voter)) {
+                ballot.count = ballot.voters.size();
+                cluster.out()
+                        .info(
+                                NoticeCode.FAILOVER_DECIDED,
+                                "node "
+                                        + voter
+                                        + " has withdrawn its vote to "
+                                        + request.inWords());
+                if (ballot.voters.isEmpty()) {
+                    ballots.remove(ballot);
+                }
+            }
+        }
+    }
+
+    /// Takes the result of a review. After an objection the votes remain, and the next vote begins another review.
+    public void reviewed(int primary, String objection) {
+        for (Ballot ballot : ballots) {
+            if (ballot.isInReview() && ballot.first.backendIds().contains(primary)) {
+                ballot.reviewUntil = objection.isEmpty() ? cluster.now() : MonotonicTime.ZERO;
+                if (!objection.isEmpty()) {
+                    cluster.out()
+                            .warn(
+                                    NoticeCode.FAILOVER_DECIDED,
+                                    "backend " + primary + " is not replaced: " + objection);
+                }
+            }
+        }
+    }
+
+    /// Returns a failover whose review has ended without an objection, or has become unnecessary because the primary or its
+    /// host has failed meanwhile.
+    public Optional<Decision> takeReviewed() {
+        for (Ballot ballot : ballots) {
+            if (ballot.isInReview()
+                    && (cluster.now().hasReached(ballot.reviewUntil) || !needsReview(ballot))) {
+                ballot.reviewUntil = MonotonicTime.ZERO;
+                if (ballot.count >= required()) {
+                    ballots.remove(ballot);
+                    return Optional.of(proceed(ballot.first, votesOf(ballot)));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private Ballot open(FailoverRequest request) {
@@ -126,7 +211,7 @@ public final class FailoverConsensus {
         boolean alone = false;
         for (Ballot ballot : List.copyOf(ballots)) {
             boolean old = cluster.now().since(ballot.since).compareTo(cluster.voteLifetime()) >= 0;
-            if (old) {
+            if (old && !ballot.isInReview()) {
                 ballots.remove(ballot);
                 alone |= ballot.isFromIsolatedLeader(cluster);
                 cluster.out()

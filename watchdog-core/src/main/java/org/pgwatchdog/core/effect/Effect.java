@@ -109,6 +109,10 @@ public sealed interface Effect {
     ///     it is carried out again
     record RunFailover(FailoverOperation operation, Optional<Duration> resume) implements Effect {}
 
+    /// Enough nodes have voted against a primary that is still running. Check once more whether it should be terminated, and
+    /// answer with [org.pgwatchdog.core.event.Event.FailoverReviewed].
+    record ReviewFailover(int primary) implements Effect {}
+
     /// Ask the local pgpool to submit its quarantined backends again.
     record ResubmitQuarantined() implements Effect {}
 

@@ -131,6 +131,11 @@ public sealed interface Event {
     /// @param reason what the pool or the health check saw, for the history
     record FailoverWanted(long ticket, FailoverRequest request, String reason) implements Event {}
 
+    /// The answer to [org.pgwatchdog.core.effect.Effect.ReviewFailover].
+    ///
+    /// @param objection why the primary should stay; empty if it should be replaced
+    record FailoverReviewed(int primary, String objection) implements Event {}
+
     /// The bridge begins to carry out the [org.pgwatchdog.core.effect.Effect.RunFailover] with this id.
     record FailoverStarted(DatabaseEventId id) implements Event {}
 

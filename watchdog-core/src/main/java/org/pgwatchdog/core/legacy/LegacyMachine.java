@@ -226,6 +226,7 @@ final class LegacyMachine {
                     Event.VotePersisted _,
                     Event.WitnessAnswered _,
                     Event.WitnessFailed _,
+                    Event.FailoverReviewed _,
                     Event.PrimaryEnded _,
                     Event.ConfigReloaded _ ->
                     throw new IllegalStateException(

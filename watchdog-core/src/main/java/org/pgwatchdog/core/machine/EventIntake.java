@@ -85,6 +85,8 @@ final class EventIntake {
                     cluster.guard().ended(backend, ended, detail);
             case Event.FailoverWanted(var ticket, var request, var reason) ->
                     failovers.requestOfBridge(ticket, request, reason);
+            case Event.FailoverReviewed(var primary, var objection) ->
+                    cluster.consensus().reviewed(primary, objection);
             case Event.FailoverStarted(var id) -> failovers.started(id);
             case Event.FailoverEnded(var id, var result, var detail) ->
                     failovers.ended(id, result, detail);

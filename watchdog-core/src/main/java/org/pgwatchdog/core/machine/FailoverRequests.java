@@ -13,6 +13,7 @@ import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.message.FailoverOperation;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.FailoverResult;
+import org.pgwatchdog.core.message.PeerExtension;
 import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.message.PeerMessageType;
 import org.pgwatchdog.core.model.BackendStatuses;
@@ -55,6 +56,11 @@ final class FailoverRequests {
             cluster.sender().error(from.id(), id);
             return;
         }
+        if (asked.has(FailoverRequest.WITHDRAWN)) {
+            cluster.consensus().withdraw(asked, from.id());
+            answer(from, id, FailoverResult.SUCCESS);
+            return;
+        }
         if (!mayDecide()) {
             answer(from, id, FailoverResult.TRANSITION);
             return;
@@ -84,7 +90,9 @@ final class FailoverRequests {
     /// Handles a request of the local bridge: decides it as leader, or forwards it to the leader.
     void requestOfBridge(long ticket, FailoverRequest request, String reason) {
         WatchdogState state = cluster.local().state();
-        if (state == WatchdogState.LEADER && mayDecide()) {
+        if (request.has(FailoverRequest.WITHDRAWN)) {
+            withdraw(ticket, request);
+        } else if (state == WatchdogState.LEADER && mayDecide()) {
             FailoverResult result = decide(request, cluster.localId(), "this node: " + reason);
             cluster.out().add(new Effect.FailoverAnswered(ticket, result));
         } else if (state == WatchdogState.STANDBY && cluster.remoteLeader().isPresent()) {
@@ -101,6 +109,24 @@ final class FailoverRequests {
             }
         } else {
             cluster.out().add(new Effect.FailoverAnswered(ticket, FailoverResult.TRANSITION));
+        }
+    }
+
+    /// With any other leader, the vote remains until it expires.
+    private void withdraw(long ticket, FailoverRequest request) {
+        boolean understood =
+                cluster.remoteLeader()
+                        .flatMap(RemoteNode::extension)
+                        .filter(said -> said.level() >= PeerExtension.WITHDRAWALS)
+                        .isPresent();
+        if (understood && cluster.local().state() == WatchdogState.STANDBY) {
+            cluster.forwards()
+                    .toLeader(
+                            new ForwardedRequests.Requester.Bridge(ticket),
+                            new PeerMessage.FailoverCommand(request));
+        } else {
+            cluster.consensus().withdraw(request, cluster.localId());
+            cluster.out().add(new Effect.FailoverAnswered(ticket, FailoverResult.SUCCESS));
         }
     }
 
@@ -243,11 +269,25 @@ final class FailoverRequests {
         if (statusSync.tick()) {
             resume();
         }
+        cluster.consensus().takeReviewed().ifPresent(this::carryOutReviewed);
         dispatch.tick();
         if (cluster.witness().isOn()) {
             cluster.witness().statusShared(statusSync.isSameEverywhere());
         }
         cluster.permits().tick(statusSync.isGathered(), statusSync.isCertain());
+    }
+
+    /// If this leader cannot decide now, the voters repeat their requests.
+    private void carryOutReviewed(FailoverConsensus.Decision decision) {
+        FailoverRequest request = decision.request();
+        PendingFailovers events = cluster.pendingFailovers();
+        if (mayDecide()
+                && cluster.hasQuorum()
+                && !events.isUnderWay(request)
+                && !events.isSettled(request)) {
+            note(request, "the voters", decision.why(), FailoverResult.WILL_BE_DONE);
+            carryOut(request);
+        }
     }
 
     /// Tells a new standby which failovers are in progress, because it may be the next leader.

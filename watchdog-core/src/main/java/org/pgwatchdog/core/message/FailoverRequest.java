@@ -31,6 +31,10 @@ public record FailoverRequest(FailoverKind kind, int flags, List<Integer> backen
     /// With [#CONFIRMED]: managed replication has made the request, not an operator. Built-in watchdogs ignore this flag.
     public static final int AUTOMATIC = 64;
 
+    /// The sender withdraws its vote for this request. Only for leaders of level [PeerExtension#WITHDRAWALS], because all
+    /// others would count it as a vote.
+    public static final int WITHDRAWN = 128;
+
     public FailoverRequest {
         backendIds = List.copyOf(backendIds);
         if (backendIds.isEmpty() || backendIds.size() > BackendStatuses.BACKENDS_MAX) {

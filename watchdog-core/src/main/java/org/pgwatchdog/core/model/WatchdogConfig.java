@@ -150,6 +150,8 @@ public record WatchdogConfig(
     ///     is no primary (`replication_synchronous`); fencing then resumes no former primary
     /// @param leadsWithoutPool whether a node whose Pgpool-II is down may lead if no other node can, so that the primary is still
     ///     fenced and replaced (`primary_ip`); it does not assign the virtual IP
+    /// @param reviewsVotes whether the leader checks the evidence once more before it terminates a running primary
+    ///     (`manage_replication`)
     public record Failover(
             boolean whenQuorumExists,
             boolean requireConsensus,
@@ -158,7 +160,8 @@ public record WatchdogConfig(
             boolean pgpoolReplicates,
             Duration voteLifetime,
             boolean promotesByRecord,
-            boolean leadsWithoutPool) {
+            boolean leadsWithoutPool,
+            boolean reviewsVotes) {
         /// The native minimum (`FAILOVER_COMMAND_FINISH_TIMEOUT`).
         public static final Duration VOTE_LIFETIME_MIN = Duration.ofSeconds(15);
 
@@ -170,6 +173,28 @@ public record WatchdogConfig(
                 throw new IllegalArgumentException(
                         "vote lifetime " + voteLifetime + " is below 15 s");
             }
+        }
+
+        /// The settings of a cluster whose leader acts on the votes alone.
+        public Failover(
+                boolean whenQuorumExists,
+                boolean requireConsensus,
+                boolean allowMultipleRequests,
+                boolean canExecute,
+                boolean pgpoolReplicates,
+                Duration voteLifetime,
+                boolean promotesByRecord,
+                boolean leadsWithoutPool) {
+            this(
+                    whenQuorumExists,
+                    requireConsensus,
+                    allowMultipleRequests,
+                    canExecute,
+                    pgpoolReplicates,
+                    voteLifetime,
+                    promotesByRecord,
+                    leadsWithoutPool,
+                    false);
         }
 
         /// The settings of a cluster whose leader needs a Pgpool-II.
