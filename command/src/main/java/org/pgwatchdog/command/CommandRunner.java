@@ -164,7 +164,8 @@ public final class CommandRunner {
     }
 
     private ProcessBuilder builder(CommandLine command, String mark, File output) {
-        var words = new ArrayList<String>(sessionStarter);
+        var words = new ArrayList<String>(ProcessPriority.commandPrefix());
+        words.addAll(sessionStarter);
         words.addAll(List.of("/bin/sh", "-c", AS_A_SERVICE, command.program().toString()));
         words.addAll(command.arguments());
         var builder = new ProcessBuilder(words);

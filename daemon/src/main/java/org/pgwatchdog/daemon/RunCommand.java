@@ -12,6 +12,7 @@ import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.OrphanReaper;
+import org.pgwatchdog.command.ProcessPriority;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.logging.LogSetup;
 import org.pgwatchdog.daemon.service.SystemdNotifier;
@@ -92,7 +93,7 @@ final class RunCommand {
                 warnings.forEach(one -> log.warn("{}", one));
                 OpenCluster.warning(settings).ifPresent(one -> log.warn("{}", one));
                 try {
-                    yield serve(() -> new Daemon(options, settings), out);
+                    yield serve(() -> new Daemon(options, settings), settings, out);
                 } finally {
                     LogSetup.flush();
                 }
@@ -100,8 +101,12 @@ final class RunCommand {
         };
     }
 
-    private static int serve(StartupRetry.Node node, PrintStream out)
+    private static int serve(StartupRetry.Node node, WatchdogSettings settings, PrintStream out)
             throws StartupFailure, InterruptedException {
+        boolean managed = settings.replication().managed();
+        if (managed) {
+            ProcessPriority.raise();
+        }
         try (SystemdNotifier systemd =
                 new SystemdNotifier(System.getenv(), ProcessHandle.current().pid())) {
             StartupRetry start = new StartupRetry(node, systemd);
@@ -123,6 +128,10 @@ final class RunCommand {
                 daemon.awaitJoin();
             }
             systemd.ready(daemon::pulse);
+            systemd.extendWatchdogTime(settings.timeoutFactor());
+            if (managed) {
+                ProcessPriority.lockCode();
+            }
             return daemon.await();
         }
     }

@@ -169,7 +169,7 @@ public record DataDirectory(Path path) {
     }
 
     /// Whether somebody has asked the running server to shut down. It says so in its file (PostgreSQL 10 and later).
-    boolean isShuttingDown() throws IOException {
+    public boolean isShuttingDown() throws IOException {
         return line(STATUS_LINE).equals(Optional.of("stopping"));
     }
 

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /// The end of the permit where the guard and the next process find it: a small file, which `primary-fence.sh`
 /// reads, too. A renewal is written in the background, so that a hanging disk does not block the caller. The file may
-/// therefore show an earlier end than the permit has, but not a later one.
+/// therefore show the end of the previous renewal.
 ///
 /// It has the end, the start of the newest fence, which tells that one from all others, both in nanoseconds since boot, and
 /// the id of that boot. Thread-safe.
@@ -29,8 +29,9 @@ final class PermitFile {
     /// How long [#flush] waits for the disk.
     private static final Duration FLUSH_MAX = Duration.ofSeconds(2);
 
-    /// The same end differs by this much at most between two conversions of the clock. The guard acts ten times as early.
-    private static final long JITTER_NANOS = 10_000_000;
+    /// A renewal ends earlier than the previous one if the answer to a beacon was delayed. The leader still honours the later end,
+    /// so the file may keep it for a moment. A permit shrinks by more than this only if the leader has shortened its lease.
+    private static final long JITTER_NANOS = 2_000_000_000;
 
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final int BOOT = 2 * Long.BYTES;
@@ -103,7 +104,7 @@ final class PermitFile {
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    /// Sets the end. Waits for the disk only if the permit is shortened or becomes unlimited. One caller at a time.
+    /// Sets the end. Waits for the disk only if the permit is shortened considerably or becomes unlimited. One caller at a time.
     void write(long end) {
         wanted = end;
         if (end == stored) {
