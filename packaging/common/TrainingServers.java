@@ -290,7 +290,7 @@ class TrainingServers {
                 return Optional.of(List.of());
             }
             return switch (query.replace("pg_catalog.", "")) {
-                case "SELECT pg_is_in_recovery()" -> row(primary ? "f" : "t");
+                case "SELECT pg_is_in_recovery()", "SELECT pg_is_in_recovery() FROM pg_control_system()" -> row(primary ? "f" : "t");
                 case "SELECT NOT pg_is_in_recovery()" -> row(primary ? "t" : "f");
                 case "SHOW synchronous_standby_names" -> row(synchronousNames());
                 case "SHOW TRANSACTION ISOLATION LEVEL" -> row("read committed");

@@ -146,6 +146,42 @@ class PrimaryOnlyIT {
         cluster.awaitCluster(1);
     }
 
+    /// `pre_auth_delay` makes every login outlast the health check, as an overload does, without slowing down other tests.
+    @Test
+    @Order(5)
+    void aPrimaryWhoseLoginsTimeOutIsNotReplaced() throws SQLException {
+        assertThat(
+                        cluster.sh(
+                                        1,
+                                        "ps -o ni= -p $(systemctl show -p MainPID --value pgwatchdog)")
+                                .strip())
+                .as("the nice level of the daemon")
+                .isEqualTo("-10");
+        try (Connection session = connect(cluster.network().vip())) {
+            String process = ask(session, "SELECT pg_backend_pid()");
+            String file = "/etc/postgresql/%s/main/conf.d/slow.conf".formatted(cluster.version(1));
+
+            cluster.sh(1, "echo 'pre_auth_delay = 5' >" + file + "; systemctl reload postgresql");
+            try {
+                cluster.backends().forEach(this::awaitWarningOfSlowPrimary);
+            } finally {
+                cluster.sh(1, "rm " + file + "; systemctl reload postgresql");
+            }
+
+            cluster.awaitCluster(1);
+            assertThat(ask(session, "SELECT pg_backend_pid()")).isEqualTo(process);
+        }
+    }
+
+    private void awaitWarningOfSlowPrimary(int host) {
+        cluster.await(
+                "the warning about a slow primary on pg" + (host + 1),
+                () -> {
+                    String log = cluster.sh(host, "journalctl -u pgwatchdog -n 30 -o cat");
+                    return log.contains("backend 1 is slow") ? Optional.empty() : Optional.of(log);
+                });
+    }
+
     /// Waits until the Pgpool-II of each host uses exactly these backends.
     private void awaitPools(List<Integer> expected) {
         for (int id : cluster.backends()) {

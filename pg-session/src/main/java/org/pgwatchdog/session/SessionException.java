@@ -102,6 +102,11 @@ public final class SessionException extends Exception {
                 FailureKind.UNSEEN);
     }
 
+    /// For callers that stop waiting before the session's own time limit is reached.
+    public static SessionException late(Duration limit) {
+        return late("no answer within " + limit.toMillis() + " ms", FailureKind.DOWN);
+    }
+
     /// The time limit was reached. A server that accepts the connection and then is silent is [FailureKind#DOWN].
     static SessionException late(String message, FailureKind kind) {
         return new SessionException(message, "", true, kind, null);

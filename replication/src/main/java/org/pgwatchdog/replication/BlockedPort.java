@@ -18,7 +18,10 @@ import org.pgwatchdog.replication.rules.ClusterView;
 /// Keeps a primary from committing alone while the other hosts cannot reach its port. Their health checks are about to
 /// start a failover, and a single commit without a standby would make that failover impossible. One thread.
 final class BlockedPort {
-    private static final int CONNECT_MILLIS = 500;
+    private static final Duration CONNECT = Duration.ofMillis(500);
+
+    /// Long enough for the kernel to repeat a lost packet.
+    static final Duration CONNECT_PATIENTLY = Duration.ofMillis(1200);
 
     /// How long commits wait for the answer of a node whose backend is detached, and whose host is therefore probably lost.
     private static final Duration ANSWER = Duration.ofMillis(1200);
@@ -53,11 +56,16 @@ final class BlockedPort {
     ///
     /// @return the reason for the failure; empty after a success, and if the name does not resolve, which causes no failover
     static String tryToConnect(ReplicationPlan.Member server) {
+        return tryToConnect(server, CONNECT);
+    }
+
+    static String tryToConnect(ReplicationPlan.Member server, Duration limit) {
         if (server.host().startsWith("/")) {
             return "";
         }
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(server.host(), server.port()), CONNECT_MILLIS);
+            socket.connect(
+                    new InetSocketAddress(server.host(), server.port()), (int) limit.toMillis());
             return "";
         } catch (UnknownHostException _) {
             return "";

@@ -74,7 +74,7 @@ final class Database implements AutoCloseable {
         this.plan = plan;
         this.member = member;
         this.local = local;
-        this.sql = new Sql(this::logins, local.isPresent());
+        this.sql = new Sql(this::logins, local.isPresent(), this::isShuttingDown);
         this.questions = new StatusQueries(plan, member.backend(), sql, this::managedConninfo);
         this.examination = new StatusCollector(questions, local);
         this.promoter = new Promoter(plan, limits, this, sql, questions);
@@ -127,6 +127,14 @@ final class Database implements AutoCloseable {
             // The report says what is wrong with the files.
         }
         return List.of(remote);
+    }
+
+    private boolean isShuttingDown() {
+        try {
+            return local.isPresent() && local.get().data().isShuttingDown();
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     private String managedConninfo(int source) {
@@ -240,18 +248,7 @@ final class Database implements AutoCloseable {
                             promoter.promote(order.other());
                             cutOffInFile = false;
                         });
-                case REJOIN,
-                        COPY,
-                        REPLACE_PRIMARY,
-                        SWITCH_OVER,
-                        LEAVE,
-                        VACANCY,
-                        BEGIN_MAINTENANCE,
-                        END_MAINTENANCE,
-                        RESTART,
-                        EXPECT_RESTART,
-                        MAINTENANCE_STATE,
-                        RESTART_PRIMARY ->
+                default ->
                         throw StepFailure.of(
                                 "no pgwatchdog on the host of backend "
                                         + member.backend()

@@ -2,6 +2,7 @@ package org.pgwatchdog.replication;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.rules.ClusterRecord;
@@ -39,6 +41,8 @@ final class Databases implements AutoCloseable {
     private final Map<Integer, Database> direct = new TreeMap<>();
     private final Map<Integer, Keeper> keepers = new TreeMap<>();
     private final Map<Integer, SynchronousKeeper> synchronousKeepers = new TreeMap<>();
+    private final Map<Integer, CommitProbe> commitProbes = new TreeMap<>();
+    private final RepeatedFailovers repeatedFailovers;
     private final RecordStore records;
     private final Map<Integer, Seen> seen = new ConcurrentHashMap<>();
 
@@ -59,6 +63,7 @@ final class Databases implements AutoCloseable {
         this.plan = plan;
         this.limits = limits;
         this.cluster = cluster;
+        this.repeatedFailovers = new RepeatedFailovers(plan, this);
         this.records =
                 new RecordStore(cluster::recordMembers, cluster::localRecord, limits.synchronous());
         for (ReplicationPlan.Member member : plan.members()) {
@@ -66,6 +71,8 @@ final class Databases implements AutoCloseable {
             Database database =
                     new Database(plan, limits, member, Optional.ofNullable(servers.get(id)));
             direct.put(id, database);
+            database.local()
+                    .ifPresent(_ -> commitProbes.put(id, new CommitProbe(plan, database.sql())));
             database.local()
                     .map(server ->
                             new SynchronousKeeper(
@@ -200,6 +207,45 @@ final class Databases implements AutoCloseable {
                 .orElse(reply);
     }
 
+    /// Sends an order to the node beside a backend, and expects no report about the server.
+    Reply askNode(Order order) {
+        return isHere(order.backend())
+                ? carryOutHere(order)
+                : cluster.send(order).orElseGet(() -> Reply.failed(order.backend(), "no answer"));
+    }
+
+    /// What the nodes know about the failovers of running primaries.
+    RepeatedFailovers repeatedFailovers() {
+        return repeatedFailovers;
+    }
+
+    /// Answers the orders that concern this node, and need no report from its server.
+    private Optional<String> answerOfNode(Database database, Order.Kind kind) {
+        int backend = database.member().backend();
+        CommitProbe probe = commitProbes.get(backend);
+        if (probe == null) {
+            return Optional.empty();
+        }
+        return switch (kind) {
+            case TEST_COMMITS ->
+                    Optional.of(
+                            probe.confirmingStandbys().stream()
+                                    .map(String::valueOf)
+                                    .collect(Collectors.joining(",")));
+            case IS_LEAVING ->
+                    Optional.of(
+                            database.isLeaving() || Leaving.isHostShuttingDown() ? "leaving" : "");
+            case COUNT_FAILOVER -> {
+                // A host with several servers receives this order for each of them.
+                if (backend == Collections.min(commitProbes.keySet())) {
+                    repeatedFailovers.count();
+                }
+                yield Optional.of("");
+            }
+            default -> Optional.empty();
+        };
+    }
+
     private Reply withPriority(Reply reply) {
         return reply.with(Fitness.withPriority(reply.report(), limits));
     }
@@ -226,6 +272,10 @@ final class Databases implements AutoCloseable {
         if (database == null || keeper == null) {
             return Reply.failed(
                     order.backend(), "backend " + order.backend() + " is not configured");
+        }
+        Optional<String> answer = answerOfNode(database, order.kind());
+        if (answer.isPresent()) {
+            return Reply.done(order.backend(), answer.get());
         }
         if (order.kind().isOfFailover() && cluster.isInMaintenance()) {
             return Reply.failed(order.backend(), MaintenanceMode.OBSTACLE);

@@ -144,7 +144,8 @@ final class Keeper implements AutoCloseable {
                 report.details()
                         .with(backlog.map(ArchiveBacklog::warning).orElse(Trouble.NONE))
                         .with(inherited.map(InheritedWal::warning).orElse(Trouble.NONE))
-                        .with(databases.foreignStandbyOf(report)));
+                        .with(databases.foreignStandbyOf(report))
+                        .with(databases.repeatedFailovers().warningFor(report)));
     }
 
     private void run() {

@@ -1,5 +1,7 @@
 package org.pgwatchdog.replication;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,6 +25,9 @@ final class Leaving {
     /// How long a request waits for the requests of other hosts and for an operator's switchover.
     private static final Duration TURN = Duration.ofSeconds(15);
 
+    /// Created by `pgwatchdog-shutdown.service`. The daemon cannot ask systemd, because D-Bus is stopped early in a shutdown.
+    private static final Path SHUTDOWN_MARKER = Path.of("/run/pgwatchdog-shutdown");
+
     private final Cluster cluster;
     private final BooleanSupplier switching;
     private final ReentrantLock turn = new ReentrantLock();
@@ -36,6 +41,11 @@ final class Leaving {
     Leaving(Cluster cluster, BooleanSupplier switching) {
         this.cluster = cluster;
         this.switching = switching;
+    }
+
+    /// Whether systemd is shutting this host down. That begins before the host can ask for its backends to be taken out of service.
+    static boolean isHostShuttingDown() {
+        return Files.exists(SHUTDOWN_MARKER);
     }
 
     /// Runs on the host that shuts down. The primary comes last, so that no standby of this host succeeds it.

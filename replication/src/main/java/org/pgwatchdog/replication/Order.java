@@ -66,7 +66,14 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         MAINTENANCE_STATE(5),
         /// List the unlogged tables and sequences of this primary that have data, in the text of the reply. If an operator's order
         /// names no backend, it stands for the primary if that is on this host; otherwise the reply names no backend either.
-        LIST_UNLOGGED(10);
+        LIST_UNLOGGED(10),
+        /// Test whether the commits of this primary reach its standbys. The text of the reply lists the backends that have
+        /// confirmed new WAL in the last seconds, separated by commas.
+        TEST_COMMITS(4),
+        /// To the node of each backend: a primary that was still running has been replaced.
+        COUNT_FAILOVER(2),
+        /// Say whether the host of this backend is shutting down. The text of the reply is empty if it is not.
+        IS_LEAVING(3);
 
         private final int seconds;
 

@@ -56,6 +56,7 @@ public final class Replication implements AutoCloseable {
     private final Cluster cluster;
     private final Databases databases;
     private final Leaving leaving;
+    private final SlowServers slowServers;
     private final ReentrantLock replacing = new ReentrantLock();
     private final AtomicBoolean switching = new AtomicBoolean();
     private final Map<Integer, CompletableFuture<Reply>> looks = new ConcurrentHashMap<>();
@@ -90,6 +91,12 @@ public final class Replication implements AutoCloseable {
         this.limits = limits;
         this.databases = new Databases(plan, limits, servers, cluster);
         this.leaving = new Leaving(cluster, switching::get);
+        this.slowServers = new SlowServers(plan, databases, cluster);
+    }
+
+    /// Distinguishes slow servers from failed ones.
+    public SlowServers slowServers() {
+        return slowServers;
     }
 
     /// Begins to keep the databases, and to watch for a cluster without a primary.
@@ -188,6 +195,7 @@ public final class Replication implements AutoCloseable {
             vacancy = reply.failure().toString();
             if (reply.succeeded()) {
                 cluster.promoted(reply.report().backend());
+                slowServers.replaced(old);
                 if (!former.details().logicalSlots().isEmpty()) {
                     LogicalSlots.lost(databases.look(reply.report().backend()), former)
                             .ifPresent(text -> cluster.tell(true, text));

@@ -4,12 +4,19 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.session.FailureKind;
 import org.pgwatchdog.session.LoginLine;
@@ -26,6 +33,9 @@ final class Sql implements AutoCloseable {
 
     private static final Duration LOGIN = Duration.ofSeconds(2);
 
+    /// How long a kept session waits for its login or for an answer before it is given up.
+    static final Duration PATIENCE = Duration.ofSeconds(30);
+
     /// These parameters take effect before [SessionSettings] could override them.
     private static final String OPTIONS =
             "-c statement_timeout=0 -c lock_timeout=0 -c local_preload_libraries=";
@@ -40,63 +50,118 @@ final class Sql implements AutoCloseable {
 
     private final Supplier<List<LoginTarget>> logins;
     private final boolean keeps;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final BooleanSupplier isShuttingDown;
+    private final Semaphore turn = new Semaphore(1, true);
     private final Map<Login, LoginLine> lines = new ConcurrentHashMap<>();
-    private @Nullable PgSession session;
-    private long since;
+    private volatile @Nullable PgSession session;
+    private volatile TimeLimit life = new TimeLimit(SessionLimits.LIFE_MAX);
 
     /// @param logins the ways to log in, the best first
     /// @param keeps whether the session stays open between two queries, for a server that is asked all the time
     Sql(Supplier<List<LoginTarget>> logins, boolean keeps) {
+        this(logins, keeps, () -> false);
+    }
+
+    /// @param isShuttingDown whether the server waits for its sessions to end, as in a smart shutdown
+    Sql(Supplier<List<LoginTarget>> logins, boolean keeps, BooleanSupplier isShuttingDown) {
         this.logins = logins;
         this.keeps = keeps;
+        this.isShuttingDown = isShuttingDown;
     }
 
     /// Sends a query that takes no time.
     List<List<String>> ask(String query) throws SessionException {
-        return ask(query, QUICK);
+        return ask(query, QUICK, PATIENCE);
     }
 
+    /// Sends a query that may hang by itself. The session is ended after the limit, so that other queries can continue.
     List<List<String>> ask(String query, Duration limit) throws SessionException {
+        return ask(query, limit, limit);
+    }
+
+    /// A kept session is used on another thread, which may wait longer than the caller does. A late answer then does not end the
+    /// session, which an overloaded server could not replace in time.
+    private List<List<String>> ask(String query, Duration limit, Duration patience)
+            throws SessionException {
+        awaitTurn();
+        if (!keeps) {
+            return inTurn(query, limit, new TimeLimit(PATIENCE)).rows();
+        }
+        var time = new TimeLimit(session == null ? limit.plus(LOGIN) : limit);
+        var coming = new CompletableFuture<Result>();
+        Task.run("query", () -> coming.complete(inTurn(query, patience, time)));
         try {
-            if (!lock.tryLock(LOGIN.toMillis(), TimeUnit.MILLISECONDS)) {
+            return Waits.answer(coming, time.remaining())
+                    .orElseThrow(() -> SessionException.late(limit))
+                    .rows();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private record Result(List<List<String>> answer, @Nullable SessionException failure) {
+        List<List<String>> rows() throws SessionException {
+            if (failure != null) {
+                throw failure;
+            }
+            return answer;
+        }
+    }
+
+    private void awaitTurn() throws SessionException {
+        try {
+            if (!turn.tryAcquire(LOGIN.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw SessionException.busy(LOGIN);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw SessionException.busy(Duration.ZERO);
         }
+    }
+
+    /// Ends the turn that the caller has taken.
+    ///
+    /// @param wanted after this time, nobody waits for the result, so the query is not sent any more
+    private Result inTurn(String query, Duration limit, TimeLimit wanted) {
         try {
-            // A smart shutdown waits for every session.
-            if (System.nanoTime() - since > SessionLimits.LIFE_MAX.toNanos()) {
-                end();
+            if (session != null && life.spent()) {
+                life = new TimeLimit(SessionLimits.LIFE_MAX);
+                if (isShuttingDown.getAsBoolean()) {
+                    end();
+                }
             }
             boolean reused = session != null;
             try {
-                return once(query, limit);
+                return new Result(once(query, limit, wanted), null);
             } catch (SessionException e) {
                 if (!reused || e.isTimeout() || e.isStatementError()) {
                     throw e;
                 }
                 // The server may have been restarted since the last query.
-                return once(query, limit);
+                return new Result(once(query, limit, wanted), null);
             }
+        } catch (SessionException e) {
+            return new Result(List.of(), e);
         } finally {
-            lock.unlock();
+            turn.release();
         }
     }
 
-    private List<List<String>> once(String query, Duration limit) throws SessionException {
+    private List<List<String>> once(String query, Duration limit, TimeLimit wanted)
+            throws SessionException {
         boolean isNew = session == null;
-        PgSession open = session == null ? logIn() : session;
+        PgSession open = isNew ? logIn() : Objects.requireNonNull(session);
         session = open;
         boolean usable = false;
         try {
             if (isNew) {
-                SessionSettings.ADMINISTRATION.applyTo(open, QUICK);
+                SessionSettings.ADMINISTRATION.applyTo(open, keeps ? PATIENCE : QUICK);
             }
-            List<List<String>> rows = open.ask(query, limit);
+            List<List<String>> rows = wanted.spent() ? null : open.ask(query, limit);
             usable = keeps;
+            if (rows == null) {
+                throw SessionException.late(limit);
+            }
             return rows;
         } finally {
             if (!usable) {
@@ -106,7 +171,6 @@ final class Sql implements AutoCloseable {
     }
 
     private PgSession logIn() throws SessionException {
-        since = System.nanoTime();
         List<LoginTarget> ways = logins.get();
         for (LoginTarget way : ways.subList(0, ways.size() - 1)) {
             try {
@@ -140,7 +204,10 @@ final class Sql implements AutoCloseable {
                         new Login(way, options),
                         _ ->
                                 new LoginLine(
-                                        "replication", way, LoginTarget.Limits.of(LOGIN), options))
+                                        "replication",
+                                        way,
+                                        LoginTarget.Limits.of(keeps ? PATIENCE : LOGIN),
+                                        options))
                 .open();
     }
 

@@ -97,6 +97,15 @@ final class StandbyActions {
                             + forecast.obstacle(),
                     "check the storage");
         }
+        Optional<String> tooSoon = databases.repeatedFailovers().objection();
+        if (tooSoon.isPresent()) {
+            throw new StepFailure(
+                    Trouble.Code.WAL_STALLED,
+                    "the primary cannot commit, because writes to pg_wal do not complete, but "
+                            + tooSoon.get(),
+                    "check the storage");
+        }
+        databases.repeatedFailovers().countEverywhere();
         tell(
                 true,
                 "has been unable to write WAL for longer than replication_stall_timeout: terminating it");

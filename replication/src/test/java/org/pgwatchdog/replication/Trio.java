@@ -68,6 +68,12 @@ final class Trio implements AutoCloseable {
     /// The backend whose node fails every CUT_OFF, after a delay.
     volatile int slowToCutOff = -1;
 
+    /// The backends whose hosts have begun to shut down, but have not asked to be taken out of service yet.
+    final Set<Integer> shuttingDown = ConcurrentHashMap.newKeySet();
+
+    /// Whether the nodes count as recently heard.
+    volatile boolean hostsAnswer;
+
     /// Why the watchdogs would not begin a failover.
     volatile Optional<String> obstacle = Optional.empty();
 
@@ -506,6 +512,11 @@ final class Trio implements AutoCloseable {
         }
 
         @Override
+        public boolean isHostAlive(int backend) {
+            return hostsAnswer && nodes.containsKey(backend);
+        }
+
+        @Override
         public boolean hasDaemon(int backend) {
             return nodes.containsKey(backend);
         }
@@ -522,6 +533,9 @@ final class Trio implements AutoCloseable {
 
         @Override
         public Optional<Reply> send(Order order) {
+            if (order.kind() == Order.Kind.IS_LEAVING && shuttingDown.contains(order.backend())) {
+                return Optional.of(Reply.done(order.backend(), "leaving"));
+            }
             if (order.kind() == Order.Kind.CUT_OFF && order.backend() == slowToCutOff) {
                 boolean _ = Waits.sleep(Duration.ofMillis(2500));
                 return Optional.of(Reply.failed(order.backend(), "no answer"));

@@ -51,9 +51,24 @@ final class BackendWarnings {
         tell("health check of backend " + id, text + failure.reason());
     }
 
-    /// Handles a health check with a clear result.
+    /// Handles a health check that has timed out although the backend is doing its work.
+    void slow(int id) {
+        tell(
+                "health check of backend " + id,
+                "backend "
+                        + id
+                        + " is slow: logins time out, but it accepts connections and commits are being replicated, so it"
+                        + " does not count as failed; check the load on its host");
+    }
+
+    /// Handles a health check that has succeeded.
     void decided(int id) {
         settle("health check of backend " + id);
+    }
+
+    /// Handles a health check that has failed. The request for a failover reports that.
+    void failed(int id) {
+        told.remove("health check of backend " + id);
     }
 
     /// Handles the result of asking a backend for its role.

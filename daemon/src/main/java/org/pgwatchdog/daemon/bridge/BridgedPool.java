@@ -21,6 +21,7 @@ import org.pgwatchdog.bridge.engine.EngineSettings;
 import org.pgwatchdog.bridge.engine.HookCall;
 import org.pgwatchdog.bridge.engine.PoolNotice;
 import org.pgwatchdog.bridge.health.BackendReplication;
+import org.pgwatchdog.bridge.health.SlownessEvidence;
 import org.pgwatchdog.bridge.pcp.PcpServer;
 import org.pgwatchdog.bridge.pool.HookAccess;
 import org.pgwatchdog.bridge.pool.PoolAccess;
@@ -42,6 +43,7 @@ import org.pgwatchdog.daemon.failover.ManagedReplication;
 import org.pgwatchdog.daemon.failover.SilentHosts;
 import org.pgwatchdog.daemon.record.RecordMembers;
 import org.pgwatchdog.daemon.status.NoticeLog;
+import org.pgwatchdog.replication.SlowServers;
 import org.pgwatchdog.wire.pcp.PcpNode;
 
 /// The local pgpool of a node with an active bridge. It passes the core's effects to the bridge. The methods of
@@ -58,7 +60,9 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
     private final PoolOrders orders;
     private final Optional<PcpServer> pcpServer;
     private final Optional<ManagedReplication> replication;
+    private final Predicate<Event> core;
     private final boolean looks;
+    private final boolean primaryOnly;
     private final SilentHosts silentHosts;
     private volatile Runnable primarySilent = () -> {};
 
@@ -89,7 +93,9 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
         BridgeParts parts = new BridgeParts(settings, secrets);
         this.clients = parts.clientHold();
         this.pool = parts.pool(clients);
+        this.core = node.core();
         this.looks = parts.reachesPool();
+        this.primaryOnly = settings.poolUsesPrimaryOnly();
         this.databases =
                 new DatabaseDriver(settings, secrets, ledger, new BackendWarnings(node.notices()));
         this.bridge =
@@ -185,7 +191,35 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
             ledger.onChange(managed::changed);
             managed.start();
         });
-        databases.start(bridge::offer, () -> toolsOf(pool).tellsReasons());
+        databases.start(
+                bridge::offer,
+                () -> toolsOf(pool).tellsReasons(),
+                replication.map(managed -> new Slowness(managed.slowServers())));
+    }
+
+    /// A slow standby is detached as before if Pgpool-II uses it, because it delays the login of every client.
+    private final class Slowness implements SlownessEvidence {
+        private final SlowServers servers;
+
+        Slowness(SlowServers servers) {
+            this.servers = servers;
+        }
+
+        @Override
+        public void expectQuestion(int backend) {
+            if (isTolerated(backend)) {
+                servers.expectQuestion();
+            }
+        }
+
+        @Override
+        public boolean isOnlySlow(int backend) {
+            return isTolerated(backend) && servers.isOnlySlow(backend);
+        }
+
+        private boolean isTolerated(int backend) {
+            return primaryOnly || ledger.isPrimary(backend);
+        }
     }
 
     /// Completes when the bridge's thread responds.
@@ -275,6 +309,20 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
     @Override
     public void followFailover(FailoverOperation operation) {
         bridge.offer(new BridgeEvent.FollowFailover(operation));
+    }
+
+    @Override
+    public void reviewFailover(int primary) {
+        Task.run(
+                "failover-review",
+                () -> {
+                    Optional<String> objection =
+                            replication.flatMap(managed ->
+                                    managed.slowServers()
+                                            .review(primary, databases.rejectsAllLogins(primary)));
+                    boolean _ =
+                            core.test(new Event.FailoverReviewed(primary, objection.orElse("")));
+                });
     }
 
     @Override

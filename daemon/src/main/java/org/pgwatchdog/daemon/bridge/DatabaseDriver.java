@@ -7,13 +7,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
+import org.pgwatchdog.bridge.conf.TimeoutFactor;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.engine.BackendRole;
 import org.pgwatchdog.bridge.engine.BridgeEvent;
@@ -29,6 +32,7 @@ import org.pgwatchdog.bridge.health.ProbeOutcome;
 import org.pgwatchdog.bridge.health.ReplicationCheck;
 import org.pgwatchdog.bridge.health.ReplicationReport;
 import org.pgwatchdog.bridge.health.RoleSurvey;
+import org.pgwatchdog.bridge.health.SlownessEvidence;
 import org.pgwatchdog.bridge.pool.DatabaseAccess;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
@@ -48,7 +52,18 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
 
     private static final String STREAMING = "streaming";
 
+    /// How long a PCP client waits for the state of replication before it gets the previous one.
+    private static final Duration REPLICATION_WAIT = Duration.ofSeconds(1);
+
+    /// How long a login to a slow server may take.
+    private static final Duration SLOW_LOGIN_MAX = Duration.ofSeconds(60);
+
     private final boolean managed;
+    private final TimeoutFactor factor;
+    private final boolean checksReplicationPeriodically;
+    private volatile Optional<HealthCheck> healthCheck = Optional.empty();
+    private volatile Optional<ReplicationCheck> onDemand = Optional.empty();
+    private volatile TimeLimit replicationIsCurrent = new TimeLimit(Duration.ZERO);
     private final List<BackendTarget> targets;
     private final BackendProbe probe = new BackendProbe();
 
@@ -81,32 +96,40 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
         this.managed = bridge.mode() == BridgeSettings.Mode.MANAGED;
         this.ledger = ledger;
         BackendTargets backends = BackendTargets.of(bridge, secrets);
-        this.targets = backends.targets();
+        this.factor = settings.timeoutFactor();
+        this.checksReplicationPeriodically = needsReplicationCheck(settings);
+        this.targets = backends.targets(factor);
         this.survey = new RoleSurvey(backends.replication());
         this.replication =
                 new ReplicationCheck.Settings(
                         backends.replication(),
-                        needsReplicationCheck(settings)
-                                ? bridge.replication().period()
-                                : Duration.ZERO,
+                        bridge.replication().period(),
                         bridge.failover().detachFalsePrimary());
     }
 
     /// The check logs in to every backend in each round. Its results serve the status, `auto_failback` and the daemon's own PCP
-    /// port. With `manage_replication`, the status has the lag from the keepers' reports instead.
+    /// port. With `manage_replication`, the status has the lag from the keepers' reports, and a PCP client causes a round.
     static boolean needsReplicationCheck(WatchdogSettings settings) {
-        return !settings.replication().managed()
-                || settings.bridge().failover().autoFailback()
-                || settings.bridge().pcpListen().isPresent();
+        return !settings.replication().managed() || settings.bridge().failover().autoFailback();
     }
 
     /// Starts the checks that the mode needs; returns at once.
     ///
     /// @param poolTellsReasons whether it can be found out why the local pgpool detaches a backend
-    void start(Consumer<BridgeEvent> listener, BooleanSupplier poolTellsReasons) {
+    /// @param slowness present with `manage_replication`
+    void start(
+            Consumer<BridgeEvent> listener,
+            BooleanSupplier poolTellsReasons,
+            Optional<SlownessEvidence> slowness) {
         if (managed) {
             HealthCheck check =
-                    new HealthCheck(targets, ledger::isWatched, new HealthEvents(listener));
+                    new HealthCheck(
+                            targets,
+                            ledger::isWatched,
+                            new HealthEvents(listener),
+                            slowness,
+                            factor.applyTo(SLOW_LOGIN_MAX));
+            healthCheck = Optional.of(check);
             stops.add(check::close);
             check.start();
             ReplicationCheck followersCheck =
@@ -116,7 +139,11 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
                             ledger::isAttached,
                             report -> heard(report, listener));
             stops.add(followersCheck::close);
-            followersCheck.start();
+            if (checksReplicationPeriodically) {
+                followersCheck.start();
+            } else {
+                onDemand = Optional.of(followersCheck);
+            }
         } else {
             OldPoolChecks checks =
                     new OldPoolChecks(
@@ -126,7 +153,11 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
             stops.add(checks::close);
             checks.start();
         }
-        Task.run("jdbc-warm-up", this::warmUp);
+        // With managed replication, the health check loads JDBC, and a failover uses the open
+        // sessions.
+        if (!managed || slowness.isEmpty()) {
+            Task.run("jdbc-warm-up", this::warmUp);
+        }
     }
 
     /// Asks all backends once to load JDBC and make its pools, which would otherwise delay the first failover.
@@ -135,6 +166,24 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
         targets.stream()
                 .filter(one -> roles.get(one.id()) != BackendRole.UNKNOWN)
                 .forEach(one -> answers(one.id()));
+    }
+
+    /// Brings [#replicationOf] up to date, unless a periodic check does that. Completes within [#REPLICATION_WAIT].
+    CompletableFuture<?> refreshReplication() {
+        if (onDemand.isEmpty() || !replicationIsCurrent.spent()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        replicationIsCurrent = new TimeLimit(replication.period());
+        return Task.run("replication-check", onDemand.get()::checkOnce)
+                .result()
+                .completeOnTimeout(false, REPLICATION_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /// Whether this backend's health check fails in a way that slowness cannot explain: with an error, or even with the long time
+    /// limit for slow servers.
+    boolean rejectsAllLogins(int backend) {
+        return (health.get(backend) instanceof BackendHealth.Failing failing && !failing.timedOut())
+                || healthCheck.filter(check -> check.doLoginsHang(backend)).isPresent();
     }
 
     private void heard(ReplicationReport report, Consumer<BridgeEvent> listener) {
@@ -156,19 +205,32 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
 
         @Override
         public void changed(BackendHealth result) {
-            // checked() reports each result.
+            if (result instanceof BackendHealth.Healthy) {
+                listener.accept(new BridgeEvent.BackendRoleChanged());
+            }
         }
 
         @Override
         public void checked(BackendHealth result) {
             health.put(result.id(), result);
-            doubts.decided(result.id());
+            if (result instanceof BackendHealth.Healthy) {
+                doubts.decided(result.id());
+            } else {
+                doubts.failed(result.id());
+            }
             listener.accept(
                     switch (result) {
                         case BackendHealth.Healthy(int id, _) -> new BridgeEvent.BackendHealthy(id);
                         case BackendHealth.Failing(int id, String reason, _) ->
                                 new BridgeEvent.BackendFailed(id, reason);
                     });
+        }
+
+        @Override
+        public void slow(int id, ProbeOutcome.Failed failure) {
+            health.remove(id);
+            doubts.slow(id);
+            listener.accept(new BridgeEvent.BackendHealthy(id));
         }
 
         @Override

@@ -48,7 +48,9 @@ record PcpService(
 
     @Override
     public CompletionStage<Reply<List<PcpNode>>> nodes() {
-        return core.get()
+        return databases
+                .refreshReplication()
+                .thenCompose(_ -> core.get())
                 .thenCompose(snapshot -> pool.complete(nodes(snapshot.backends())))
                 .thenApply(Reply.Given::new);
     }

@@ -28,6 +28,7 @@ import org.pgwatchdog.replication.Replication;
 import org.pgwatchdog.replication.ReplicationPlan;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.ServerReadiness;
+import org.pgwatchdog.replication.SlowServers;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -71,6 +72,11 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
     /// This node's part in changing the password of `replication_user`.
     public RolePassword password() {
         return password;
+    }
+
+    /// Distinguishes slow servers from failed ones.
+    public SlowServers slowServers() {
+        return replication.slowServers();
     }
 
     /// Returns at once.

@@ -34,9 +34,9 @@ class DatabaseDriverTest {
                 "auto_failback = off, false",
                 "auto_failback = on, true",
                 "manage_replication = off, true",
-                "bridge_pcp_listen = '127.0.0.1:9899', true"
+                "bridge_pcp_listen = '127.0.0.1:9899', false"
             })
-    void replicationCheckRunsOnlyIfItsResultsAreUsed(
+    void replicationCheckIsPeriodicOnlyIfItsResultsAreAlwaysNeeded(
             String line, boolean needed, @TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("pgpool.conf"), CLUSTER + line + "\n");
 

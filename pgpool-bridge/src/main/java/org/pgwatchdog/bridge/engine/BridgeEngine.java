@@ -81,6 +81,11 @@ public final class BridgeEngine {
         waiting = new WaitingStandbys(state, execution, follow);
     }
 
+    /// Whether the pool has only the primary attached.
+    public boolean isPrimaryOnly() {
+        return state.isPrimaryOnly();
+    }
+
     private boolean failsOver() {
         return !execution.isIdle();
     }
@@ -184,6 +189,7 @@ public final class BridgeEngine {
             }
             case BridgeEvent.BackendFailed(var id, var reason) -> sources.backendFailed(id, reason);
             case BridgeEvent.BackendHealthy(var id) -> sources.backendHealthy(id);
+            case BridgeEvent.BackendRoleChanged _ -> primary.roleChanged();
             case BridgeEvent.BackendAnswers(var id) -> sources.backendAnswers(id);
             case BridgeEvent.ServerDied(var id, var reason) -> sources.primaryDied(id, reason);
             case BridgeEvent.HostSilent(var id) -> {

@@ -71,6 +71,9 @@ public sealed interface BridgeEvent {
     /// quarantine stays.
     record BackendAnswers(int backend) implements BridgeEvent {}
 
+    /// The health check has found the role of a backend for the first time, or has found that it has changed.
+    record BackendRoleChanged() implements BridgeEvent {}
+
     /// The host of this backend is gone: neither its watchdog nor PostgreSQL answers. Sent again and again.
     record HostSilent(int backend) implements BridgeEvent {}
 

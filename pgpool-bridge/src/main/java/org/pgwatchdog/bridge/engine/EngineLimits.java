@@ -158,6 +158,9 @@ public final class EngineLimits {
     /// Interval at which a leader checks that the primary still is one: another tool may have promoted another backend.
     public static final Duration PRIMARY_CHECK = Duration.ofSeconds(10);
 
+    /// The same if the health check reports changes of a role ([BridgeEvent.BackendRoleChanged]).
+    static final Duration PRIMARY_CHECK_MANAGED = Duration.ofMinutes(2);
+
     /// The same interval while no backend tells its role: each attempt of a user that may not log in leaves a line in
     /// the databases' logs.
     public static final Duration PRIMARY_CHECK_IN_VAIN = Duration.ofMinutes(5);

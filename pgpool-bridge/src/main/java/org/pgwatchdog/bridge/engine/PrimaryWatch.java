@@ -26,6 +26,7 @@ final class PrimaryWatch {
     private boolean asking;
     private boolean demoted;
     private boolean lostBefore;
+    private boolean isToldOfRoles;
     private MonotonicTime silentUntil = MonotonicTime.ZERO;
     private long followedToken = -1;
 
@@ -129,6 +130,21 @@ final class PrimaryWatch {
         }
     }
 
+    /// The health check has found a backend in another role. With managed replication, that replaces the frequent surveys, each of
+    /// which logs in to every backend.
+    void roleChanged() {
+        if (state.isReplicationManaged()) {
+            isToldOfRoles = true;
+            cameBack();
+        }
+    }
+
+    private Duration routinePause() {
+        return isToldOfRoles && !demoted && successor < 0 && rival < 0
+                ? EngineLimits.PRIMARY_CHECK_MANAGED
+                : EngineLimits.PRIMARY_CHECK;
+    }
+
     /// Accepts a new primary only if two surveys in a row name it: backends are asked one by one, and their roles may
     /// change meanwhile.
     private void verify(List<BackendRole> roles) {
@@ -157,7 +173,7 @@ final class PrimaryWatch {
         boolean contested = isContested(known, roles);
         demoted = role == BackendRole.STANDBY && other < 0;
         boolean anyTold = roles.stream().anyMatch(one -> one != BackendRole.UNKNOWN);
-        Duration pause = anyTold ? EngineLimits.PRIMARY_CHECK : EngineLimits.PRIMARY_CHECK_IN_VAIN;
+        Duration pause = anyTold ? routinePause() : EngineLimits.PRIMARY_CHECK_IN_VAIN;
         due =
                 state.now()
                         .plus(

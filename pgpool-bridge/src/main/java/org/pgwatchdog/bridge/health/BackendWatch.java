@@ -10,6 +10,7 @@ import java.util.function.IntPredicate;
 import org.pgwatchdog.bridge.engine.BackendRole;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.session.EmptyConnection;
 import org.pgwatchdog.session.FailureKind;
 import org.pgwatchdog.session.LoginLine;
 import org.pgwatchdog.session.PgSession;
@@ -20,6 +21,10 @@ import org.slf4j.LoggerFactory;
 /// The health check of one backend, on its own thread. Each check is a new login. The session of a successful
 /// check stays open until the next one and is monitored: if the server dies or is shut down, the session ends, and the
 /// next check starts immediately instead of after the period.
+///
+/// With managed replication, the session stays open for [HealthLimits#WATCH_MAX]. A check in between sends a query in that
+/// session and opens an empty connection, which costs both sides a small part of a login. A server whose logins time out does
+/// not count as failed as long as there is [SlownessEvidence] for it.
 final class BackendWatch implements Runnable {
     static final String SESSION_NAME = "pgwatchdog_health_check";
 
@@ -31,20 +36,32 @@ final class BackendWatch implements Runnable {
     private final BackendTarget target;
     private final IntPredicate wanted;
     private final HealthListener listener;
+    private final Optional<SlownessEvidence> slowness;
     private final LoginLine line;
+    private final PatientLogin patientLogin;
     private final Thread thread;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Semaphore bell = new Semaphore(0);
     private volatile Optional<PgSession> watched = Optional.empty();
     private volatile HealthStatistics statistics = HealthStatistics.NONE;
     private Optional<PgSession> session = Optional.empty();
+    private TimeLimit sessionLife = new TimeLimit(Duration.ZERO);
     private Optional<BackendHealth> reported = Optional.empty();
     private boolean hasTried;
     private Optional<TimeLimit> passing = Optional.empty();
     private Duration pause = HealthLimits.UNDECIDED_PAUSE;
     private TimeLimit earlyGap = new TimeLimit(Duration.ZERO);
 
-    BackendWatch(BackendTarget target, IntPredicate wanted, HealthListener listener) {
+    /// @param slowness present with managed replication
+    /// @param loginMax how long a login to a slow server may take
+    BackendWatch(
+            BackendTarget target,
+            IntPredicate wanted,
+            HealthListener listener,
+            Optional<SlownessEvidence> slowness,
+            Duration loginMax) {
+        this.slowness = slowness;
+        this.patientLogin = new PatientLogin(target, loginMax);
         this.target = target;
         this.wanted = wanted;
         this.listener = listener;
@@ -65,6 +82,10 @@ final class BackendWatch implements Runnable {
         return statistics;
     }
 
+    boolean doLoginsHang() {
+        return patientLogin.hangs();
+    }
+
     /// Starts the next check immediately, or after the one that is running.
     void checkNow() {
         bell.release();
@@ -75,6 +96,7 @@ final class BackendWatch implements Runnable {
         closing.countDown();
         thread.interrupt();
         line.close();
+        patientLogin.close();
     }
 
     /// Waits for the end of the thread after [#close].
@@ -113,7 +135,7 @@ final class BackendWatch implements Runnable {
         Instant begin = Instant.now();
         long start = System.nanoTime();
         int retries = 0;
-        ProbeOutcome outcome = hasTried ? logIn() : firstLogIn();
+        ProbeOutcome outcome = hasTried ? firstAttempt() : firstLogIn();
         while (outcome instanceof ProbeOutcome.Failed failed
                 && failed.kind() == FailureKind.DOWN
                 && retries < times.maxRetries()) {
@@ -134,6 +156,10 @@ final class BackendWatch implements Runnable {
         Duration took = Duration.ofNanos(System.nanoTime() - start);
         boolean success = outcome instanceof ProbeOutcome.Answered;
         statistics = statistics.checked(new HealthStatistics.Check(begin, took, retries, success));
+        if (outcome instanceof ProbeOutcome.Failed failed && isOnlySlow(failed)) {
+            tell(() -> listener.slow(target.id(), failed));
+            return true;
+        }
         switch (outcome) {
             case ProbeOutcome.Answered(BackendRole role) ->
                     report(new BackendHealth.Healthy(target.id(), role));
@@ -146,6 +172,47 @@ final class BackendWatch implements Runnable {
             }
         }
         return true;
+    }
+
+    private boolean isOnlySlow(ProbeOutcome.Failed failure) {
+        return isTimeout(failure)
+                && !patientLogin.hangs()
+                && slowness.filter(evidence -> evidence.isOnlySlow(target.id())).isPresent();
+    }
+
+    private static boolean isTimeout(ProbeOutcome.Failed failure) {
+        return failure.kind() == FailureKind.DOWN && failure.timedOut();
+    }
+
+    /// Uses the open session if it can. Only a login can tell the kind of a failure, so the last attempt is always one.
+    private ProbeOutcome firstAttempt() {
+        if (slowness.isEmpty() || session.isEmpty() || sessionLife.spent()) {
+            return logIn();
+        }
+        TimeLimit budget = new TimeLimit(target.times().limits().whole());
+        try {
+            BackendRole role = RoleQueries.roleWithFileAccess(session.get(), budget.asTimeout());
+            if (!target.host().startsWith("/")) {
+                EmptyConnection.make(target.host(), target.port(), budget.asTimeout());
+            }
+            if (role != BackendRole.UNKNOWN) {
+                return new ProbeOutcome.Answered(role);
+            }
+        } catch (SessionException e) {
+            if (budget.remaining().compareTo(HealthLimits.UNDECIDED_PAUSE) < 0
+                    && target.times().maxRetries() > 0) {
+                return timedOut(new ProbeOutcome.Failed(String.valueOf(e.getMessage()), true));
+            }
+        }
+        return logIn();
+    }
+
+    private ProbeOutcome timedOut(ProbeOutcome.Failed failure) {
+        slowness.ifPresent(evidence -> {
+            evidence.expectQuestion(target.id());
+            patientLogin.begin();
+        });
+        return failure;
     }
 
     /// The first login of a process loads the driver, which on a busy host can take the whole time limit. That says
@@ -170,12 +237,18 @@ final class BackendWatch implements Runnable {
         try {
             PgSession opened = line.open();
             session = Optional.of(opened);
+            sessionLife = new TimeLimit(HealthLimits.WATCH_MAX.minus(target.times().period()));
             BackendRole role = role(opened, budget);
+            patientLogin.answered();
             passing = Optional.empty();
             return new ProbeOutcome.Answered(role);
         } catch (SessionException e) {
             endSession();
-            return judged(e);
+            if (e.kind().isAnswer()) {
+                patientLogin.answered();
+            }
+            ProbeOutcome.Failed failure = judged(e);
+            return isTimeout(failure) ? timedOut(failure) : failure;
         } catch (RuntimeException | OutOfMemoryError e) {
             endSession();
             LOG.error("a health check failed with an internal error node={}", target.id(), e);
@@ -185,7 +258,7 @@ final class BackendWatch implements Runnable {
     }
 
     /// A server that accepts no sessions temporarily counts as failed after [HealthLimits#PASSING_MAX].
-    private ProbeOutcome judged(SessionException failure) {
+    private ProbeOutcome.Failed judged(SessionException failure) {
         if (failure.kind() != FailureKind.PASSING) {
             return RoleQueries.failed(failure);
         }

@@ -1,5 +1,6 @@
 package org.pgwatchdog.bridge.health;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -29,9 +30,23 @@ public final class HealthCheck implements AutoCloseable {
     /// counts as skipped. Natives skip backends that are down, unless they are in quarantine or due to be attached
     /// again ([AutoFailback])
     public HealthCheck(List<BackendTarget> targets, IntPredicate wanted, HealthListener listener) {
+        this(targets, wanted, listener, Optional.empty(), HealthLimits.PROBE_MAX);
+    }
+
+    /// The same for a cluster with managed replication, if `slowness` is present.
+    ///
+    /// @param loginMax how long a login may take before even a server that is doing its work counts as failed
+    public HealthCheck(
+            List<BackendTarget> targets,
+            IntPredicate wanted,
+            HealthListener listener,
+            Optional<SlownessEvidence> slowness,
+            Duration loginMax) {
         for (BackendTarget target : targets) {
             if (target.isChecked()) {
-                watches.put(target.id(), new BackendWatch(target, wanted, listener));
+                watches.put(
+                        target.id(),
+                        new BackendWatch(target, wanted, listener, slowness, loginMax));
             } else if (!target.times().period().isZero()) {
                 LOG.warn(
                         "no health check: health_check_user is empty node={} host={}",
@@ -49,6 +64,11 @@ public final class HealthCheck implements AutoCloseable {
     /// Starts the next check of that backend immediately, or after the one that is running.
     public void checkNow(int id) {
         Optional.ofNullable(watches.get(id)).ifPresent(BackendWatch::checkNow);
+    }
+
+    /// Whether a login to that backend has failed even with the long time limit for slow servers.
+    public boolean doLoginsHang(int id) {
+        return Optional.ofNullable(watches.get(id)).filter(BackendWatch::doLoginsHang).isPresent();
     }
 
     /// The statistics of that backend; [HealthStatistics#NONE] if it is not checked.

@@ -16,4 +16,7 @@ public interface HealthListener {
     ///
     /// @param failure why, of a kind that is not [org.pgwatchdog.session.FailureKind#DOWN]
     default void undecided(int id, ProbeOutcome.Failed failure) {}
+
+    /// One check has timed out, but there is [SlownessEvidence] that the backend has not failed.
+    default void slow(int id, ProbeOutcome.Failed failure) {}
 }

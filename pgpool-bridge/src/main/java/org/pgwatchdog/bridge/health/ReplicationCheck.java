@@ -43,6 +43,13 @@ public final class ReplicationCheck implements AutoCloseable {
         watch.runIf(settings.isOn());
     }
 
+    /// Performs one round on this thread instead of running periodically.
+    public void checkOnce() {
+        if (settings.isOn()) {
+            round();
+        }
+    }
+
     private void round() {
         List<BackendTarget> asked =
                 backends.stream().filter(backend -> attached.test(backend.id())).toList();

@@ -18,8 +18,19 @@ interface RoleQueries<T> {
 
     /// The role of the server. An error that the server reports is no failure, because the login succeeded.
     static BackendRole role(PgSession session, Duration limit) throws SessionException {
+        return role(session, IN_RECOVERY, limit);
+    }
+
+    /// The same with a query that reads `pg_control`. Like a login, it fails or hangs if the data directory cannot be read.
+    static BackendRole roleWithFileAccess(PgSession session, Duration limit)
+            throws SessionException {
+        return role(session, IN_RECOVERY + " FROM pg_control_system()", limit);
+    }
+
+    private static BackendRole role(PgSession session, String query, Duration limit)
+            throws SessionException {
         try {
-            return switch (cell(session.ask(IN_RECOVERY, limit), 0)) {
+            return switch (cell(session.ask(query, limit), 0)) {
                 case "t" -> BackendRole.STANDBY;
                 case "f" -> BackendRole.PRIMARY;
                 default -> BackendRole.UNKNOWN;

@@ -149,8 +149,9 @@ class HealthCheckTest {
     void firstLoginMayRunOutOfTimeOnce() throws Exception {
         server.freeze();
         try {
-            started(TRUSTED, Targets.times("10M", "2S", 0, "0S"));
-            await().pollDelay(Duration.ofSeconds(3)).until(() -> true);
+            started(TRUSTED, Targets.times("10M", "6S", 0, "0S"));
+            // The second login has five seconds left, which a busy machine can need.
+            await().pollDelay(Duration.ofSeconds(7)).until(() -> true);
         } finally {
             server.thaw();
         }

@@ -3,6 +3,7 @@ package org.pgwatchdog.bridge.health;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.pgwatchdog.bridge.engine.BackendRole;
 
 /// Remembers what a health check said.
@@ -10,6 +11,8 @@ final class News implements HealthListener {
     private final Queue<BackendHealth> changes = new ConcurrentLinkedQueue<>();
     private final Queue<BackendHealth> checks = new ConcurrentLinkedQueue<>();
     private final Queue<ProbeOutcome.Failed> undecided = new ConcurrentLinkedQueue<>();
+
+    private final AtomicInteger slow = new AtomicInteger();
 
     @Override
     public void changed(BackendHealth health) {
@@ -25,6 +28,16 @@ final class News implements HealthListener {
     @Override
     public void undecided(int id, ProbeOutcome.Failed failure) {
         undecided.add(failure);
+    }
+
+    @Override
+    public void slow(int id, ProbeOutcome.Failed failure) {
+        slow.incrementAndGet();
+    }
+
+    /// The number of checks that found a slow server.
+    int slow() {
+        return slow.get();
     }
 
     List<ProbeOutcome.Failed> undecided() {

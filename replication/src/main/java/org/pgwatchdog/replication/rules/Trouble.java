@@ -53,7 +53,8 @@ public record Trouble(Code code, String cause, String remedy) {
         LOGICAL_SLOT_LEFT,
         SET_BACK,
         HAS_LOST_COMMITS,
-        FOREIGN_STANDBY
+        FOREIGN_STANDBY,
+        REPEATED_FAILOVERS
     }
 
     /// A trouble that only a new copy of the primary ends.

@@ -1,5 +1,6 @@
 package org.pgwatchdog.simulator.replication;
 
+import org.pgwatchdog.bridge.engine.BackendRole;
 import org.pgwatchdog.bridge.engine.BridgeEvent;
 import org.pgwatchdog.simulator.replication.SimQuestions.Login;
 
@@ -14,6 +15,7 @@ final class SimHealthCheck {
     private final SimBridgedPool bridge;
     private final SimQuestions questions;
     private final int backend;
+    private BackendRole role = BackendRole.UNKNOWN;
 
     SimHealthCheck(SimDaemon daemon, SimBridgedPool bridge, SimQuestions questions, int backend) {
         this.daemon = daemon;
@@ -30,11 +32,20 @@ final class SimHealthCheck {
         }
     }
 
+    private void noteRole() {
+        BackendRole now = questions.roleOf(backend);
+        if (now != role) {
+            role = now;
+            bridge.offer(new BridgeEvent.BackendRoleChanged());
+        }
+    }
+
     private void attempt(int retries) {
         questions.logIn(
                 backend,
                 login -> {
                     if (login == Login.ACCEPTED) {
+                        noteRole();
                         bridge.offer(new BridgeEvent.BackendHealthy(backend));
                         // The session stays open, and its end starts the next check.
                         daemon.await(
@@ -47,6 +58,7 @@ final class SimHealthCheck {
                     } else if (retries > 0) {
                         daemon.after(RETRY_DELAY, () -> attempt(retries - 1));
                     } else {
+                        role = BackendRole.UNKNOWN;
                         bridge.offer(new BridgeEvent.BackendFailed(backend, login.toString()));
                         daemon.after(PERIOD, this::check);
                     }

@@ -1,0 +1,109 @@
+package org.pgwatchdog.bridge.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.pgwatchdog.session.testing.PostgresServer;
+
+/// The health check of a cluster with managed replication, against a real server.
+@Timeout(120)
+class ManagedHealthCheckTest {
+    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final Duration LOGIN_MAX = Duration.ofSeconds(6);
+    private static PostgresServer server;
+
+    private final News news = new News();
+    private volatile boolean replicates = true;
+
+    @BeforeAll
+    static void start() throws Exception {
+        server = PostgresServer.start();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        server.close();
+    }
+
+    @Test
+    void checksOfAHealthyServerUseOneSession() throws Exception {
+        String session =
+                "SELECT max(pid) FROM pg_stat_activity WHERE application_name = '"
+                        + BackendWatch.SESSION_NAME
+                        + "'";
+        try (HealthCheck _ = started("10S")) {
+            long first = server.number(session);
+            int checks = news.checks().size();
+
+            await().atMost(SOON).until(() -> news.checks().size() >= checks + 3);
+
+            assertThat(server.number(session)).isEqualTo(first);
+            assertThat(news.story()).isEqualTo("P");
+        }
+    }
+
+    @Test
+    void aServerThatReplicatesFailsOnlyWhenAPatientLoginHasFailedToo() throws Exception {
+        try (HealthCheck check = started("0.5S")) {
+            server.freeze();
+            try {
+                await().atMost(SOON).until(() -> news.slow() >= 2);
+                assertThat(news.story()).isEqualTo("P");
+
+                await().atMost(SOON).until(() -> news.story().equals("PF"));
+                assertThat(check.doLoginsHang(0)).isTrue();
+            } finally {
+                server.thaw();
+            }
+            await().atMost(SOON).until(() -> news.story().equals("PFP") && !check.doLoginsHang(0));
+        }
+    }
+
+    @Test
+    void withoutEvidenceATimeoutIsAFailure() throws Exception {
+        try (HealthCheck check = started("0.5S")) {
+            replicates = false;
+            int slow = news.slow();
+            server.freeze();
+            try {
+                await().atMost(SOON).until(() -> news.story().equals("PF"));
+                assertThat(check.doLoginsHang(0)).isFalse();
+                assertThat(news.slow()).isEqualTo(slow);
+            } finally {
+                server.thaw();
+            }
+        }
+    }
+
+    private HealthCheck started(String timeout) {
+        var evidence =
+                new SlownessEvidence() {
+                    @Override
+                    public void expectQuestion(int backend) {
+                        // The answer is known already.
+                    }
+
+                    @Override
+                    public boolean isOnlySlow(int backend) {
+                        return replicates;
+                    }
+                };
+        BackendTarget target =
+                Targets.target(
+                        server,
+                        Targets.login("trusting", "", "postgres"),
+                        Targets.times("0.2S", timeout, 1, "0.1S"));
+        var check =
+                new HealthCheck(List.of(target), _ -> true, news, Optional.of(evidence), LOGIN_MAX);
+        check.start();
+        await().atMost(SOON).until(() -> news.story().equals("P"));
+        return check;
+    }
+}
