@@ -25,6 +25,9 @@ public final class BridgeLimits {
     /// Interval at which [PoolAccess#sign] is read.
     public static final Duration SIGN_INTERVAL = Duration.ofMillis(100);
 
+    /// The same for a calm pool that uses only the primary, whose status nobody but the bridge has a reason to change.
+    static final Duration SIGN_INTERVAL_PRIMARY_ONLY = Duration.ofSeconds(1);
+
     /// Interval between status queries while the pool answers and [PoolAccess#sign] can be read.
     public static final Duration LOOK_WITH_SIGN = Duration.ofSeconds(5);
 

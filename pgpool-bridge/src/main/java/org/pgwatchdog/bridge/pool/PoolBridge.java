@@ -114,7 +114,14 @@ public final class PoolBridge implements AutoCloseable {
         this.accesses = accesses;
         this.cluster = cluster;
         this.clock = clock;
-        this.watch = new PoolWatch(accesses.pool(), this::offer, pollInterval);
+        this.watch =
+                new PoolWatch(
+                        accesses.pool(),
+                        this::offer,
+                        pollInterval,
+                        engine.isPrimaryOnly()
+                                ? BridgeLimits.SIGN_INTERVAL_PRIMARY_ONLY
+                                : BridgeLimits.SIGN_INTERVAL);
         this.thread = Thread.ofPlatform().daemon().name("bridge").unstarted(this::run);
     }
 

@@ -20,6 +20,7 @@ final class PoolWatch implements AutoCloseable {
     private final PoolAccess pool;
     private final Consumer<BridgeEvent> listener;
     private final Duration interval;
+    private final Duration calmSignInterval;
     private final BlockingQueue<Boolean> calls = new LinkedBlockingQueue<>(1);
     private final Thread thread;
     private final StaleBackendMapProbe mixUps;
@@ -28,6 +29,16 @@ final class PoolWatch implements AutoCloseable {
     private volatile boolean closed;
 
     PoolWatch(PoolAccess pool, Consumer<BridgeEvent> listener, Duration interval) {
+        this(pool, listener, interval, BridgeLimits.SIGN_INTERVAL);
+    }
+
+    /// @param calmSignInterval how often [PoolAccess#sign] is read while nothing is changing
+    PoolWatch(
+            PoolAccess pool,
+            Consumer<BridgeEvent> listener,
+            Duration interval,
+            Duration calmSignInterval) {
+        this.calmSignInterval = calmSignInterval;
         this.pool = pool;
         this.listener = listener;
         this.interval = interval;
@@ -87,9 +98,13 @@ final class PoolWatch implements AutoCloseable {
     /// Waits until [#lookNow] is called or [PoolAccess#sign] changes (true), or the pause is over (false).
     private boolean waitForNeed(Optional<String> sign, Duration pause) throws InterruptedException {
         long end = System.nanoTime() + pause.toNanos();
+        Duration signInterval =
+                pause.compareTo(BridgeLimits.LOOK_WHEN_CALM) >= 0
+                        ? calmSignInterval
+                        : BridgeLimits.SIGN_INTERVAL;
         for (long left = pause.toNanos(); left > 0; left = end - System.nanoTime()) {
             latest.ifPresent(mixUps::seen);
-            long nap = Math.min(left, BridgeLimits.SIGN_INTERVAL.toNanos());
+            long nap = Math.min(left, signInterval.toNanos());
             boolean called = calls.poll(nap, TimeUnit.NANOSECONDS) != null;
             if (called || !pool.sign().equals(sign)) {
                 return true;
