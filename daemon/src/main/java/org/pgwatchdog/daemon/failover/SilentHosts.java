@@ -1,10 +1,6 @@
 package org.pgwatchdog.daemon.failover;
 
-import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.conf.BridgeSettings.Backend;
+import org.pgwatchdog.bridge.conf.TimeoutFactor;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.command.time.Task;
@@ -25,6 +22,8 @@ import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.placement.BackendHosts;
 import org.pgwatchdog.daemon.reach.TcpProbe;
+import org.pgwatchdog.session.EmptyConnection;
+import org.pgwatchdog.session.SessionException;
 
 /// Finds backends whose host is gone: its watchdog has fallen silent or was stopped, as in a reboot, and PostgreSQL does not
 /// answer there either. A pgpool with such a backend makes each new client wait until its health check has used up all
@@ -69,6 +68,7 @@ public final class SilentHosts implements AutoCloseable {
     private final Supplier<CompletableFuture<ClusterSnapshot>> cluster;
     private final BiFunction<Backend, Question, Answer> answers;
     private final Listener listener;
+    private final TimeoutFactor factor;
     private int looks;
     private volatile boolean everywhere;
     private Duration nextPause = PERIOD;
@@ -106,7 +106,11 @@ public final class SilentHosts implements AutoCloseable {
             WatchdogSettings settings,
             Supplier<CompletableFuture<ClusterSnapshot>> cluster,
             Listener listener) {
-        this(settings, cluster, SilentHosts::answers, listener);
+        this(
+                settings,
+                cluster,
+                (backend, question) -> answers(backend, question, settings.timeoutFactor()),
+                listener);
     }
 
     /// @param answers what the host of a backend answers at its port
@@ -119,6 +123,7 @@ public final class SilentHosts implements AutoCloseable {
         this.cluster = cluster;
         this.answers = answers;
         this.listener = listener;
+        this.factor = settings.timeoutFactor();
     }
 
     public void start() {
@@ -178,7 +183,7 @@ public final class SilentHosts implements AutoCloseable {
 
     /// After how long a silence of a standby its leader asks that host.
     private Duration silence(ClusterSnapshot now) {
-        return isQuick(now) ? SILENCE_SHORT.minus(ANSWER_MAX) : SILENCE;
+        return factor.applyTo(isQuick(now) ? SILENCE_SHORT.minus(ANSWER_MAX) : SILENCE);
     }
 
     void look(ClusterSnapshot now) {
@@ -209,7 +214,7 @@ public final class SilentHosts implements AutoCloseable {
                     .findFirst()
                     .ifPresent(node -> probes.add(() -> ask(number, backend, node)));
             if (all && !backend.host().startsWith("/")) {
-                probes.add(() -> lookNow(number, backend));
+                probes.add(() -> lookNow(number, backend, answerLimit(now, number)));
             }
         }
         runTogether(probes);
@@ -231,7 +236,8 @@ public final class SilentHosts implements AutoCloseable {
             return Question.PORT_SOON;
         }
         boolean dead =
-                node.state() == WatchdogState.LOST && node.inState().compareTo(RESTART_MAX) >= 0;
+                node.state() == WatchdogState.LOST
+                        && node.inState().compareTo(factor.applyTo(RESTART_MAX)) >= 0;
         return dead && settings.bridge().primaryFencing() ? Question.SERVER : Question.PORT;
     }
 
@@ -246,16 +252,28 @@ public final class SilentHosts implements AutoCloseable {
         probes.stream().map(probe -> Task.run("host-probe", probe)).toList().forEach(Task::join);
     }
 
-    private void lookNow(int id, Backend backend) {
+    /// A follower is asked for its vote on a silent primary only after the leader has waited for that host.
+    private Duration answerLimit(ClusterSnapshot now, int backend) {
+        boolean confirms =
+                settings.cluster().failover().reviewsVotes()
+                        && isQuick(now)
+                        && !leads(now)
+                        && now.backends()
+                                .filter(known -> known.primaryNodeId() == backend)
+                                .isPresent();
+        return factor.applyTo(confirms ? ANSWER_SOON : ANSWER_MAX);
+    }
+
+    private void lookNow(int id, Backend backend, Duration limit) {
         Task<TcpProbe> probe =
                 Task.start(
                         "backend-port-" + id,
-                        () -> TcpProbe.of(backend.host(), backend.port(), ANSWER_MAX));
+                        () -> TcpProbe.repeated(backend.host(), backend.port(), limit));
         // Its watchdog is asked only if the database's port is slow, and then at the same time.
         Optional<Task<Boolean>> mute =
                 probe.await(ANSWER_USUAL).filter(SilentHosts::isAnswer).isPresent()
                         ? Optional.empty()
-                        : Optional.of(Task.start("watchdog-port", () -> isMute(backend)));
+                        : Optional.of(Task.start("watchdog-port", () -> isMute(backend, limit)));
         TcpProbe database = probe.join();
         if (database instanceof TcpProbe.Refused) {
             listener.refused(id);
@@ -278,19 +296,21 @@ public final class SilentHosts implements AutoCloseable {
     private boolean isQuick(ClusterSnapshot now) {
         return settings.cluster()
                         .lease()
-                        .map(lease -> lease.shortest().length().compareTo(SILENCE_SHORT) < 0)
+                        .map(lease ->
+                                lease.shortest().length().compareTo(factor.applyTo(SILENCE_SHORT))
+                                        < 0)
                         .orElse(false)
                 && now.nodes().stream().allMatch(node -> node.kind() != NodeSnapshot.Kind.NATIVE);
     }
 
     /// Whether no watchdog on the host of this backend answers a new connection. Followers hear too little of each other to know
     /// it.
-    private boolean isMute(Backend backend) {
+    private boolean isMute(Backend backend, Duration limit) {
         Set<NodeId> beside = BackendHosts.nodesBeside(backend, settings);
         return !beside.isEmpty()
                 && settings.cluster().nodes().stream()
                         .filter(node -> beside.contains(node.id()))
-                        .map(node -> TcpProbe.of(node.host(), node.wdPort(), ANSWER_MAX))
+                        .map(node -> TcpProbe.repeated(node.host(), node.wdPort(), limit))
                         .noneMatch(SilentHosts::isAnswer);
     }
 
@@ -307,40 +327,37 @@ public final class SilentHosts implements AutoCloseable {
     }
 
     /// The best answer of its addresses. A name that is not known proves nothing.
-    private static Answer answers(Backend backend, Question question) {
+    private static Answer answers(Backend backend, Question question, TimeoutFactor factor) {
         Set<InetAddress> addresses = BackendHosts.addressesOf(backend.host());
         Answer best = addresses.isEmpty() ? Answer.CONNECTION : Answer.NOTHING;
         for (InetAddress address : addresses) {
             if (best != Answer.CONNECTION) {
-                Answer answer = answers(address, backend.port(), question);
+                Answer answer = answers(address, backend.port(), question, factor);
                 best = answer == Answer.NOTHING ? best : answer;
             }
         }
         return best;
     }
 
-    static Answer answers(InetAddress address, int port, Question question) {
-        Duration limit = question == Question.PORT_SOON ? ANSWER_SOON : ANSWER_MAX;
-        TcpProbe probe = TcpProbe.of(address.getHostAddress(), port, limit);
+    static Answer answers(InetAddress address, int port, Question question, TimeoutFactor factor) {
+        Duration limit = factor.applyTo(question == Question.PORT_SOON ? ANSWER_SOON : ANSWER_MAX);
+        TcpProbe probe = TcpProbe.repeated(address.getHostAddress(), port, limit);
         if (probe instanceof TcpProbe.Refused) {
             return Answer.REFUSAL;
         }
         boolean connected =
                 probe instanceof TcpProbe.Answered
-                        && (question != Question.SERVER || closes(address, port));
+                        && (question != Question.SERVER || closes(address, port, factor));
         return connected ? Answer.CONNECTION : Answer.NOTHING;
     }
 
-    /// Whether the server closes a connection on which nothing is sent. PostgreSQL does so without a line in its log.
-    private static boolean closes(InetAddress address, int port) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address, port), (int) ANSWER_MAX.toMillis());
-            socket.setSoTimeout((int) ACCEPT_MAX.toMillis());
-            socket.shutdownOutput();
-            int _ = socket.getInputStream().read();
+    /// Whether the server itself reacts to a connection.
+    private static boolean closes(InetAddress address, int port, TimeoutFactor factor) {
+        try {
+            EmptyConnection.make(address.getHostAddress(), port, factor.applyTo(ACCEPT_MAX));
             return true;
-        } catch (IOException e) {
-            return !(e instanceof SocketTimeoutException);
+        } catch (SessionException e) {
+            return !e.isTimeout();
         }
     }
 }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.bridge.conf.SettingsResult;
+import org.pgwatchdog.bridge.conf.TimeoutFactor;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.ClusterSnapshot.VipPhase;
@@ -201,9 +202,13 @@ class SilentHostsTest {
         try (ServerSocket suspended = new ServerSocket(0, 5, host)) {
             int port = suspended.getLocalPort();
 
-            assertThat(SilentHosts.answers(host, port, SilentHosts.Question.PORT))
+            assertThat(
+                            SilentHosts.answers(
+                                    host, port, SilentHosts.Question.PORT, new TimeoutFactor(1)))
                     .isEqualTo(SilentHosts.Answer.CONNECTION);
-            assertThat(SilentHosts.answers(host, port, SilentHosts.Question.SERVER))
+            assertThat(
+                            SilentHosts.answers(
+                                    host, port, SilentHosts.Question.SERVER, new TimeoutFactor(1)))
                     .isEqualTo(SilentHosts.Answer.NOTHING);
         }
     }
