@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Evidence;
 import org.pgwatchdog.replication.rules.Fitness;
@@ -54,7 +55,10 @@ record Switchover(Databases databases, Cluster cluster) {
                         .map(source -> oldReturns ? source.fresh() : source.last())
                         .orElse(Evidence.NONE);
         int successor =
-                choose(candidates(view, primary, reports.values(), wanted), evidence, oldReturns);
+                choose(
+                        staying(candidates(view, primary, reports.values(), wanted)),
+                        evidence,
+                        oldReturns);
         checkpoint(primary, evidence);
         Optional<String> refusal = cluster.switchOver(successor);
         if (refusal.isPresent()) {
@@ -95,6 +99,25 @@ record Switchover(Databases databases, Cluster cluster) {
                 && !evidence.hasFullDisk(primary.backend())) {
             Reply _ = databases.send(Order.of(Order.Kind.CHECKPOINT, primary.backend())).orThrow();
         }
+    }
+
+    /// Leaves out the standbys whose hosts are shutting down. Such a successor would have to be replaced again at once.
+    private List<Integer> staying(List<Integer> candidates) throws StepFailure {
+        List<Reply> replies =
+                Task.each(
+                        "order",
+                        candidates,
+                        candidates.size(),
+                        id -> databases.askNode(Order.of(Order.Kind.IS_LEAVING, id)));
+        List<Integer> staying =
+                candidates.stream()
+                        .filter(id -> replies.get(candidates.indexOf(id)).text().isEmpty())
+                        .toList();
+        if (staying.isEmpty()) {
+            throw StepFailure.of(
+                    "the hosts of all standbys that could be promoted are shutting down");
+        }
+        return staying;
     }
 
     private static int choose(List<Integer> candidates, Evidence evidence, boolean mayRefuse)

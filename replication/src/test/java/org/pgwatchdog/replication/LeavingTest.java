@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -24,6 +25,12 @@ class LeavingTest {
         try (Trio trio = created.form()) {
             trio.awaitRecord(0, 1, 2);
             trio.sql(0, "INSERT INTO written VALUES (1)");
+
+            trio.shuttingDown.addAll(List.of(1, 2));
+            assertThat(trio.node(0).carryOut(LEAVE).failure().toString())
+                    .contains("are shutting down");
+            assertThat(trio.primary).isZero();
+            trio.shuttingDown.clear();
 
             assertThat(trio.node(1).carryOut(LEAVE).text()).isEqualTo("backend 1 is detached");
             await().during(Duration.ofSeconds(1)).until(() -> !trio.attached.contains(1));
