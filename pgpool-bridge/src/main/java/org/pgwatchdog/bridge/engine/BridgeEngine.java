@@ -189,7 +189,10 @@ public final class BridgeEngine {
             }
             case BridgeEvent.BackendFailed(var id, var reason) -> sources.backendFailed(id, reason);
             case BridgeEvent.BackendHealthy(var id) -> sources.backendHealthy(id);
-            case BridgeEvent.BackendRoleChanged _ -> primary.roleChanged();
+            case BridgeEvent.BackendRoleChanged _ -> {
+                primary.roleChanged();
+                primaryOnly.roleChanged();
+            }
             case BridgeEvent.BackendAnswers(var id) -> sources.backendAnswers(id);
             case BridgeEvent.ServerDied(var id, var reason) -> sources.primaryDied(id, reason);
             case BridgeEvent.HostSilent(var id) -> {

@@ -28,6 +28,9 @@ final class PrimaryOnlyPlan {
     /// Whether the last answer was that the primary is in recovery or not running.
     private boolean unfit;
 
+    /// Whether the primary must be asked although Pgpool-II uses it.
+    private boolean doubtsRole;
+
     private long token = NONE;
     private MonotonicTime nextQuestion = MonotonicTime.NEVER;
 
@@ -50,7 +53,8 @@ final class PrimaryOnlyPlan {
             }
         }
         knowsStatus = state.backends().statuses().isPresent();
-        if (view.filter(pool -> pool.isUsed(primary) && !usesPrimary(pool)).isEmpty()) {
+        if (view.filter(pool -> pool.isUsed(primary) && (doubtsRole || !usesPrimary(pool)))
+                .isEmpty()) {
             token = NONE;
             unfit = false;
             nextQuestion = MonotonicTime.NEVER;
@@ -59,6 +63,12 @@ final class PrimaryOnlyPlan {
         } else if (nextQuestion.isNever() || state.now().hasReached(nextQuestion)) {
             ask(new BridgeAction.Survey(state.freshToken(), List.of(primary)));
         }
+    }
+
+    /// The health check has found a backend in another role. That can be the primary: if its host restarts before a failover begins, it
+    /// returns as a standby, and Pgpool-II does not notice.
+    void roleChanged() {
+        doubtsRole = true;
     }
 
     /// A change has been requested, or Pgpool-II has restarted. A further attempt needs a new answer.
@@ -81,6 +91,9 @@ final class PrimaryOnlyPlan {
             return false;
         }
         BackendRole role = primary < roles.size() ? roles.get(primary) : BackendRole.UNKNOWN;
+        // A server that Pgpool-II uses is not detached for a failed login, because that would end
+        // its sessions.
+        doubtsRole &= role == BackendRole.STANDBY;
         if (role == BackendRole.UNKNOWN) {
             // A server that refuses only our login still serves clients.
             token = state.freshToken();

@@ -73,6 +73,37 @@ final class PrimaryOnlyPlanTest {
     }
 
     @Test
+    void primaryThatRestartsAsAStandbyLosesItsClientsUntilItIsPromoted() {
+        run.follows("uuu", 0);
+        run.seen("add", 0);
+        run.send(new BridgeEvent.BackendRoleChanged());
+        run.surveyed("s??");
+        assertThat(run.changes()).containsExactly(new PoolChange.Detach(0));
+
+        run.poolAnswers(true);
+        run.seen("ddd", -1);
+        run.surveyed("p??");
+        assertThat(run.changes()).endsWith(new PoolChange.Attach(0));
+    }
+
+    @Test
+    void primaryKeepsItsClientsWhenAnotherBackendChangesItsRole() {
+        run.follows("uuu", 0);
+        run.seen("add", 0);
+        run.send(new BridgeEvent.BackendRoleChanged());
+        run.surveyed("???");
+        run.probed(false);
+        run.send(new BridgeEvent.BackendRoleChanged());
+        run.surveyed("p??");
+        assertThat(run.changes()).isEmpty();
+        run.forget();
+        run.pass(Duration.ofMinutes(1));
+
+        assertThat(run.all(BridgeAction.Question.class)).isEmpty();
+        assertThat(run.changes()).isEmpty();
+    }
+
+    @Test
     void primaryThatRefusesOnlyOurLoginIsAttachedButADeadOneIsNot() {
         run.follows("uuu", 0);
         run.seen("ddd", -1);
