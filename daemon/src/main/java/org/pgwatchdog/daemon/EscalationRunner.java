@@ -401,7 +401,7 @@ final class EscalationRunner implements Driver.Vip {
     private VipOutcome raise(Kind kind) {
         var time = new TimeLimit(limit);
         if (kind == Kind.UP) {
-            predecessor.accept(limit.dividedBy(Daemon.ESCALATION_COMMANDS));
+            predecessor.accept(limit.dividedBy(2));
         }
         Duration rest = time.asTimeout();
         mayBeUp = true;

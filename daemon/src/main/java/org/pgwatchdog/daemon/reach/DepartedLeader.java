@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
 final class DepartedLeader {
     private static final Logger LOG = LoggerFactory.getLogger(DepartedLeader.class);
 
-    /// How long after the announcement a takeover waits at most. An election among built-in watchdogs takes about as long.
-    static final Duration RELEASE_MAX = Duration.ofSeconds(5);
+    /// How long after the announcement a takeover waits at most. A built-in watchdog sometimes exits without releasing the
+    /// address. In a migration, pgwatchdog then starts on that host and removes it, which can take eight seconds on a busy host.
+    static final Duration RELEASE_MAX = Duration.ofSeconds(15);
 
     private final Optional<Inet4Address> vip;
     private final Supplier<List<NodeSnapshot>> nodes;

@@ -27,6 +27,13 @@ class DepartedLeaderTest {
     }
 
     @Test
+    void aTakeoverWaitsLongEnoughForPgwatchdogToStartOnTheFormerLeader() {
+        await(Kind.NATIVE, WatchdogState.SHUTDOWN, Duration.ofSeconds(10), 3, MINUTE);
+
+        assertThat(probes).isEqualTo(4);
+    }
+
+    @Test
     void otherTakeoversAreNotDelayed() {
         await(Kind.PGWATCHDOG, WatchdogState.SHUTDOWN, Duration.ZERO, 3, MINUTE);
         await(Kind.NATIVE, WatchdogState.LOST, Duration.ZERO, 3, MINUTE);
