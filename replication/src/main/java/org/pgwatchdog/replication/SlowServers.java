@@ -66,7 +66,7 @@ public final class SlowServers {
     /// A node of an earlier release cannot perform the test, and a host that does not respond gives no evidence.
     private Set<Integer> confirmingStandbys() {
         int primary = cluster.view().primary();
-        if (primary < 0 || !(databases.isHere(primary) || cluster.isHostAlive(primary))) {
+        if (primary < 0) {
             return Set.of();
         }
         return Stream.of(

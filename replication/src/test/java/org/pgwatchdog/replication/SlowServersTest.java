@@ -16,7 +16,6 @@ class SlowServersTest {
     @Test
     void aPrimaryIsOnlySlowAsLongAsItsCommitsReachAStandby() throws Exception {
         try (Trio trio = new Trio().form()) {
-            trio.hostsAnswer = true;
             trio.paused = true;
             SlowServers seenByStandby = trio.node(1).slowServers();
 

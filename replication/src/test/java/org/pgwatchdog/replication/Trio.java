@@ -71,9 +71,6 @@ final class Trio implements AutoCloseable {
     /// The backends whose hosts have begun to shut down, but have not asked to be taken out of service yet.
     final Set<Integer> shuttingDown = ConcurrentHashMap.newKeySet();
 
-    /// Whether the nodes count as recently heard.
-    volatile boolean hostsAnswer;
-
     /// Why the watchdogs would not begin a failover.
     volatile Optional<String> obstacle = Optional.empty();
 
@@ -509,11 +506,6 @@ final class Trio implements AutoCloseable {
         @Override
         public boolean mayFailOver() {
             return leads();
-        }
-
-        @Override
-        public boolean isHostAlive(int backend) {
-            return hostsAnswer && nodes.containsKey(backend);
         }
 
         @Override
