@@ -207,7 +207,7 @@ final class Databases implements AutoCloseable {
                 .orElse(reply);
     }
 
-    /// Sends an order to the node beside a backend, and expects no report about the server.
+    /// Sends a request to the node on a backend's host. The reply contains no report about the server.
     Reply askNode(Order order) {
         return isHere(order.backend())
                 ? carryOutHere(order)

@@ -33,7 +33,7 @@ final class Sql implements AutoCloseable {
 
     private static final Duration LOGIN = Duration.ofSeconds(2);
 
-    /// How long a kept session waits for its login or for an answer before it is given up.
+    /// The timeout for the login and for each query of a persistent session. The session is closed when it expires.
     static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /// These parameters take effect before [SessionSettings] could override them.
@@ -121,7 +121,7 @@ final class Sql implements AutoCloseable {
 
     /// Ends the turn that the caller has taken.
     ///
-    /// @param wanted after this time, nobody waits for the result, so the query is not sent any more
+    /// @param wanted the caller's time limit; the query is not sent if it has expired
     private Result inTurn(String query, Duration limit, TimeLimit wanted) {
         try {
             if (session != null && life.spent()) {

@@ -25,7 +25,7 @@ public final class BridgeLimits {
     /// Interval at which [PoolAccess#sign] is read.
     public static final Duration SIGN_INTERVAL = Duration.ofMillis(100);
 
-    /// The same for a calm pool that uses only the primary, whose status nobody but the bridge has a reason to change.
+    /// The interval for a Pgpool-II that uses only the primary, while no change is in progress. Only the bridge changes its status.
     static final Duration SIGN_INTERVAL_PRIMARY_ONLY = Duration.ofSeconds(1);
 
     /// Interval between status queries while the pool answers and [PoolAccess#sign] can be read.

@@ -42,7 +42,7 @@ public final class CheckRun {
         return findings;
     }
 
-    /// Runs the part of a check that queries the local PostgreSQL server. It is given up shortly before the run ends, so that
+    /// Runs the part of a check that queries the local PostgreSQL server. It is canceled shortly before the run ends, so that
     /// the check can still report its other findings.
     public static List<CheckFinding> querying(
             String id, TimeBudget time, Supplier<List<CheckFinding>> part) {
