@@ -174,33 +174,35 @@ final class Failover {
                             .toList()
                             .forEach(reply -> heard(reply.join()));
             case Succession.Step.CatchUp(int backend, int source) -> catchUp(backend, source);
-            case Succession.Step.Promote(int backend) -> {
-                long highest =
-                        Math.max(
-                                databases.highestTimelineBesides(backend),
-                                record.highestTimelineBesides(backend));
-                if (!recordSuccessor(Objects.requireNonNull(reports.get(backend)))) {
-                    obstacle = "the cluster record could not be written";
-                    lookAgain();
-                    return;
-                }
-                promoted = true;
-                log.promoting(
-                        Objects.requireNonNull(reports.get(backend)),
-                        reports,
-                        succession.lossBytes());
-
-                long own = Objects.requireNonNull(reports.get(backend)).timeline();
-                databases.noteTimeline(backend, Math.max(own, highest) + 1);
-                if (!heard(databases.send(Order.of(Order.Kind.PROMOTE, backend, (int) highest)))) {
-                    lookAgain();
-                }
-            }
+            case Succession.Step.Promote(int backend) -> promote(backend);
             case Succession.Step.Attach(int backend) -> {
                 cluster.setAttached(backend, true).ifPresent(why -> obstacle = why);
                 lookAgain();
             }
             case Succession.Step.Wait _ -> lookAgain();
+        }
+    }
+
+    private void promote(int backend) {
+        long start = System.nanoTime();
+        Report successor = Objects.requireNonNull(reports.get(backend));
+        long highest =
+                Math.max(
+                        databases.highestTimelineBesides(backend),
+                        record.highestTimelineBesides(backend));
+        if (!recordSuccessor(successor)) {
+            obstacle = "the cluster record could not be written";
+            lookAgain();
+            return;
+        }
+        promoted = true;
+        log.promoting(successor, reports, succession.lossBytes());
+        databases.noteTimeline(backend, Math.max(successor.timeline(), highest) + 1);
+        if (!heard(databases.send(Order.of(Order.Kind.PROMOTE, backend, (int) highest)))) {
+            lookAgain();
+        } else if (Polling.since(start).compareTo(Succession.SLOW_PROMOTION) >= 0
+                && !databases.records().read().equals(record)) {
+            look();
         }
     }
 

@@ -146,6 +146,7 @@ final class SynchronousKeeper implements AutoCloseable {
             requested.clear();
         }
         current.noteCopy(records.local());
+        current.maintenanceIs(cluster.isInMaintenance());
         Step step = current.next(Polling.since(started), view, own.get());
         foreignStandby = current.senders().warning();
         current.senders()

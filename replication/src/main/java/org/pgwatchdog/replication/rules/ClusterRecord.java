@@ -1,9 +1,11 @@
 package org.pgwatchdog.replication.rules;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.pgwatchdog.database.WalPosition;
 
 /// The persistent record of the cluster's primary and its synchronous standbys. A majority stores each version before
 /// that version takes effect.
@@ -81,6 +83,17 @@ public record ClusterRecord(
     /// A may resume. If the record names B or cannot be read, B may have commits that A lacks.
     public boolean permitsResuming(int backend) {
         return isInUse() ? primary == backend : !isUnknown();
+    }
+
+    /// Whether this WAL is on a later timeline that does not descend from the recorded one, so that it lacks all commits
+    /// of the recorded timeline.
+    ///
+    /// For example, the host of A freezes while A is being promoted. B is promoted instead, and commits on timeline 2.
+    /// When the host resumes, A finishes its promotion and begins timeline 3, which descends from timeline 1.
+    boolean isBypassedBy(Lineage wal) {
+        return wal.position().timeline() > timeline
+                && wal.relationTo(new Lineage(new WalPosition(timeline, 0), List.of()))
+                        == Lineage.Relation.UNRELATED;
     }
 
     /// Whether the record remains true while these standbys confirm commits. An empty set means that commits need no

@@ -90,14 +90,27 @@ public final class Rollback {
                 && server.timeline() <= record.timeline();
     }
 
-    /// Whether the record names another primary on a later timeline than this server's. The backend status can still name this
-    /// server as the primary, if it comes from a leader that was down during the failover.
+    /// Whether the record names another primary on a timeline that this server does not have. The backend status can still
+    /// name this server as the primary, if it comes from a leader that was down during the failover.
     static boolean isSuperseded(ClusterRecord record, Report server) {
         return record.isInUse()
                 && server.backend() != record.primary()
                 && server.systemId().equals(record.bound().systemId())
                 && server.timeline() > 0
-                && server.timeline() < record.timeline();
+                && (server.timeline() < record.timeline() || isLateSuccessor(record, server));
+    }
+
+    /// Whether this server was promoted although another one had become the primary and recorded its own timeline.
+    /// Without a WAL archive, both promotions can choose the same timeline ID.
+    static boolean isLateSuccessor(ClusterRecord record, Report server) {
+        boolean wroteTheRecordedTimeline =
+                record.timeline() > 1
+                        && server.timeline() == record.timeline()
+                        && (server.is(State.PRIMARY) || server.has(Details.Flag.ISOLATED));
+        return record.isInUse()
+                && record.replaced().isEmpty()
+                && server.backend() != record.primary()
+                && (wroteTheRecordedTimeline || record.isBypassedBy(Lineage.of(server)));
     }
 
     /// Whether a failover has begun to replace this primary, which has not taken the record back. Only the recorded successor may follow

@@ -34,6 +34,10 @@ public final class Succession {
     /// How long a server that has more WAL than the standbys may take to start again.
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
+    /// After a promotion that has taken this long, the caller must read the record again. Its host may have been frozen
+    /// while another leader promoted another server.
+    public static final Duration SLOW_PROMOTION = Duration.ofSeconds(1);
+
     /// If no limit on lost WAL is set, the failover waits for a crashed server that is ahead of the standbys by more
     /// than this many bytes.
     private static final long WORTH_WAITING = 1 << 20;
@@ -209,10 +213,13 @@ public final class Succession {
     }
 
     private boolean isStray(Report one, List<Report> copies, ClusterView view) {
-        return one.backend() != promoted
-                && !isForced(one)
-                && !isRecordedSuccessor(one)
-                && timelines.isStray(one, copies, view, wish);
+        if (isForced(one) || (wish.forced() && one.backend() == promoted)) {
+            return false;
+        }
+        return Rollback.isLateSuccessor(record, one)
+                || (one.backend() != promoted
+                        && !isRecordedSuccessor(one)
+                        && timelines.isStray(one, copies, view, wish));
     }
 
     /// Whether this server has the version of a forked timeline from which the cluster does not continue ([Rollback]).

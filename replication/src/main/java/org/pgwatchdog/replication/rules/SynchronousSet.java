@@ -47,6 +47,7 @@ public final class SynchronousSet {
     private Set<Integer> listed;
 
     private boolean written;
+    private boolean maintenance;
     private Duration writtenAt = Duration.ZERO;
     private Phase phase = Phase.WRITTEN;
     private long goal = NO_GOAL;
@@ -125,6 +126,11 @@ public final class SynchronousSet {
     /// The check of this primary's WAL senders, for which the caller must fetch reports.
     public SenderCheck senders() {
         return senders;
+    }
+
+    /// Sets whether the node is in maintenance mode, in which an operator may restore any server as the primary.
+    public void maintenanceIs(boolean on) {
+        maintenance = on;
     }
 
     /// Records the outcome of [Step.Store].
@@ -207,7 +213,9 @@ public final class SynchronousSet {
     /// is not a primary, and A may write the record.
     private boolean mayTakeOver(Confirmations own) {
         return !names.containsKey(record.primary())
-                || (timeline > record.timeline() && !record.replaced().contains(backend))
+                || (timeline > record.timeline()
+                        && !record.replaced().contains(backend)
+                        && (maintenance || !record.isBypassedBy(own.lineage())))
                 || own.flushedBy(record.primary()) >= 0;
     }
 

@@ -319,13 +319,18 @@ public final class Upkeep {
     private void noteRivalry(Report own, Report source) {
         // An isolated server that is not ahead can also be a file system snapshot of the primary.
         boolean ahead = own.has(Flag.ISOLATED) && source.is(State.PRIMARY) && !source.hasAllOf(own);
-        if (own.is(State.PRIMARY) || own.is(State.CRASHED_PRIMARY) || ahead) {
+        boolean late =
+                own.timeline() == record.timeline()
+                        && (rival || own.is(State.PRIMARY) || primary == backend)
+                        && isLateSuccessor(own);
+        if (own.is(State.PRIMARY) || own.is(State.CRASHED_PRIMARY) || ahead || late) {
             written = own.timeline();
         } else if (streamed || own.is(State.EMPTY)) {
             written = 0;
         }
-        boolean same = source.is(State.PRIMARY) && source.timeline() == written;
-        rival = written > 1 && primary != backend && (rival || same);
+        boolean same =
+                source.is(State.PRIMARY) && source.timeline() == written && !isSuperseded(source);
+        rival = written > 1 && (late || (primary != backend && (rival || same)));
     }
 
     private Trouble secondPrimary() {
@@ -353,6 +358,10 @@ public final class Upkeep {
         if (!kept.isNone() && (own.is(State.STANDBY) || own.is(State.STARTING))) {
             trouble = kept;
             return detachOr(view, Step.REST);
+        }
+        if (primary == backend && view.isAttached(backend) && isLateSuccessor(own)) {
+            // This begins a failover, which finds the recorded primary.
+            return Step.DETACH;
         }
         if (rival && (own.answers() || own.is(State.STARTING))) {
             return detachOr(view, Step.REST);
@@ -552,6 +561,10 @@ public final class Upkeep {
     /// In maintenance mode, the operator may have chosen another primary than the recorded one.
     private boolean isSuperseded(Report server) {
         return !maintenance && Rollback.isSuperseded(record, server);
+    }
+
+    private boolean isLateSuccessor(Report server) {
+        return !maintenance && Rollback.isLateSuccessor(record, server);
     }
 
     private Step asClusterPrimary(Report own) {

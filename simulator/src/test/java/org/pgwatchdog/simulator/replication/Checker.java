@@ -43,6 +43,9 @@ final class Checker {
     /// The databases that were promoted since the cluster last got a primary, and that it has not given up.
     private final SortedSet<Integer> successors = new TreeSet<>();
 
+    /// The servers whose promotion a leader has ordered, and that have not finished it.
+    private final SortedSet<Integer> chosen = new TreeSet<>();
+
     /// The standbys that a failover has cut off since then; and those of them that it had when it promoted one.
     private final SortedSet<Integer> cutOff = new TreeSet<>();
 
@@ -115,6 +118,7 @@ final class Checker {
     ///
     /// @param primary the most that it knows of the lost primary; unknown if that server takes part itself
     void ordersPromotion(Report successor, Report primary) {
+        chosen.add(successor.backend());
         Trouble.Code code = successor.trouble().code();
         if (code == Trouble.Code.AHEAD_OF_PRIMARY
                 || code == Trouble.Code.SECOND_PRIMARY
@@ -216,7 +220,10 @@ final class Checker {
 
     /// A standby that the first failover has not reached bears no sign of it, so a next leader cannot know.
     void promoted(SimPostgres database) {
-        if (!world.cluster.isAttached(database.id)) {
+        boolean overtaken =
+                chosen.remove(database.id)
+                        && storedRecord().filter(it -> it.primary() != database.id).isPresent();
+        if (!world.cluster.isAttached(database.id) || overtaken) {
             // The cluster has given it up meanwhile.
             branches.add(database.branch);
             return;

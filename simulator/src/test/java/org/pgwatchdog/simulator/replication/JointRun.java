@@ -2,6 +2,7 @@ package org.pgwatchdog.simulator.replication;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 
@@ -76,6 +77,17 @@ final class JointRun {
 
     void pass(long millis) {
         cluster.runUntil(world.now() + millis);
+    }
+
+    /// Lets time pass until the scene of a scripted run is set.
+    void passUntil(BooleanSupplier condition) {
+        long limit = world.now() + RECOVERY;
+        while (!condition.getAsBoolean()) {
+            if (world.now() > limit) {
+                throw new Checker.Complaint("the scenario does not take place", "at " + limit);
+            }
+            pass(10);
+        }
     }
 
     private void awaitRecovery(String when) {

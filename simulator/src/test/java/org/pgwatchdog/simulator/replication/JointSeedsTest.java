@@ -123,6 +123,34 @@ final class JointSeedsTest {
         });
     }
 
+    /// Host A freezes while its server is being promoted. B is promoted instead, commits alone and loses power. A then
+    /// finishes its promotion on a higher timeline, and becomes the leader.
+    @ParameterizedTest
+    @ValueSource(longs = {1331, 1, 3, 5, 7, 9, 11})
+    void aPromotionThatEndsAfterALaterFailoverIsNotAccepted(long seed) {
+        JointRun run = new JointRun(seed, Mutant.NONE).withPrimaryOnly();
+        World world = run.world;
+        SimPostgres late = world.databases.get(0);
+        SimPostgres successor = world.databases.get(1);
+        Optional<String> complaint =
+                run.run(() -> {
+                    world.faults.powerOff(late);
+                    run.pass(1700);
+                    world.faults.powerOn(late);
+                    run.passUntil(late::isPromoting);
+                    late.host.frozenUntil = world.now() + 12_000;
+                    world.cluster.networkChanged();
+                    run.passUntil(
+                            () -> successor.branch.number > 1 && successor.branch.promised() > 0);
+                    world.faults.powerOff(successor);
+                    run.pass(Math.max(0, late.host.frozenUntil - world.now() - 400));
+                    world.faults.powerOn(successor);
+                    run.pass(20_000);
+                });
+        assertThat(world.story).anyMatch(line -> line.contains("backend 0 begins timeline"));
+        assertThat(complaint).isEmpty();
+    }
+
     @Test
     void aNewLeaderWaitsForAPermitThatWasRenewedThroughTheThirdNode() {
         assertThat(renewalsThroughTheThirdNode(Mutant.NONE)).isEmpty();

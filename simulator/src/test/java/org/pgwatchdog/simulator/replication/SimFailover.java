@@ -240,8 +240,27 @@ final class SimFailover {
 
         daemon.timelines.merge(
                 backend, Math.max(highest, reports.get(backend).timeline()) + 1, Math::max);
-        order(Order.of(Order.Kind.PROMOTE, backend, (int) highest), this::goOn);
+        long ordered = world.now();
+        order(
+                Order.of(Order.Kind.PROMOTE, backend, (int) highest),
+                heard -> {
+                    if (heard && world.now() - ordered >= Succession.SLOW_PROMOTION.toMillis()) {
+                        lookIfTheRecordHasChanged();
+                    } else {
+                        goOn(heard);
+                    }
+                });
         world.faults.failoverUnderWay();
+    }
+
+    private void lookIfTheRecordHasChanged() {
+        daemon.record.read(current -> {
+            if (current.equals(record)) {
+                next();
+            } else {
+                run();
+            }
+        });
     }
 
     private void order(Order order, Consumer<Boolean> then) {
