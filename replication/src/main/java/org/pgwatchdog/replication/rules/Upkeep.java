@@ -33,20 +33,8 @@ public final class Upkeep {
     /// from promotion.
     private static final Duration STALLED = Duration.ofSeconds(10);
 
-    /// How long a standby has to connect before it is pointed at the primary again. This is also the first pause after
-    /// a failed step.
-    private static final Duration AGAIN = Duration.ofSeconds(2);
-
-    private static final Duration AGAIN_MAX = Duration.ofMinutes(1);
-
-    /// The pause after a failed base backup. It is long because each attempt puts load on the primary.
-    private static final Duration COPY_AGAIN = Duration.ofMinutes(10);
-
     /// How long a start may take before an operator is told.
     private static final Duration START = Duration.ofMinutes(5);
-
-    /// How long an operator's command waits for a primary, or for a problem to clear.
-    private static final Duration ORDER = Duration.ofSeconds(30);
 
     /// The maximum replay lag, in bytes, at which a standby is attached.
     public static final long LAG_MAX = 16 << 20;
@@ -58,47 +46,18 @@ public final class Upkeep {
     private final PrimaryProgress progress;
     private final boolean managesSynchronous;
 
+    private final RetrySchedule retries = new RetrySchedule();
+    private final PendingOrder order = new PendingOrder();
+    private final TimelineConflict conflict;
+    private final StandbyProgress standby;
     private Trouble trouble = Trouble.NONE;
-
-    /// Why the last step failed. It is kept until the server is healthy.
-    private Trouble failure = Trouble.NONE;
-
-    /// Why the server's timeline does not belong to the cluster. It is kept after the primary has failed, so that a
-    /// failover does not choose this server.
-    ///
-    /// For example, C was promoted by hand while A was the primary. When A fails later, C has the highest timeline, but
-    /// it lacks what A has written since. The failover must choose B.
-    private Trouble stray = Trouble.NONE;
-
-    private Order order = Order.NONE;
     private Duration now = Duration.ZERO;
-    private Duration restUntil = Duration.ZERO;
-    private Duration nextStart = Duration.ZERO;
-    private Duration servedAt = Duration.ZERO;
-    private Duration orderedAt = Duration.ZERO;
-    private Duration pause = AGAIN;
-    private Duration stateSince = Duration.ZERO;
-    private Duration movedAt = Duration.ZERO;
-    private boolean streamed;
     private boolean maintenance;
     private ClusterRecord record = ClusterRecord.NONE;
     private int primary = -1;
-    private Report last;
 
     /// Whether a step that may have stopped the server has finished since the last report.
     private boolean acted;
-
-    /// The timeline on which the server was last seen as a primary; zero if there is none, or if the server has
-    /// streamed from a primary since.
-    private long written;
-
-    /// Whether the cluster's primary has written a timeline with the same number as [#written]. Neither PostgreSQL nor
-    /// `pg_rewind` can distinguish the two timelines.
-    ///
-    /// For example, A is the primary on timeline 1, and C is promoted by hand to timeline 2. A failover then promotes
-    /// B, which also chooses timeline 2. C has different data under the same timeline number, so it is detached and
-    /// left to an operator.
-    private boolean rival;
 
     /// The actions that are possible and permitted on the server.
     ///
@@ -149,7 +108,8 @@ public final class Upkeep {
         this.managesSynchronous = limits.synchronous() != SynchronousMode.OFF;
         this.backend = backend;
         this.means = means;
-        this.last = Report.unknown(backend);
+        this.conflict = new TimelineConflict(backend);
+        this.standby = new StandbyProgress(backend);
     }
 
     /// The current problem that an operator needs to know about.
@@ -159,15 +119,13 @@ public final class Upkeep {
 
     /// The operator's command that has not been carried out yet.
     public Order order() {
-        return order;
+        return order.get();
     }
 
     public void ordered(Duration time, Order wanted) {
-        order = wanted;
-        servedAt = time;
-        orderedAt = time;
+        order.set(time, wanted);
         attachment.expectReturn(time);
-        forgetFailure();
+        retries.reset();
         cutOff.ordered();
     }
 
@@ -197,7 +155,7 @@ public final class Upkeep {
                         && view.isAttached(backend)
                         && !own.isDelayedStandby()
                         && !own.has(Flag.NEEDS_RESTART)
-                        && order == Order.NONE
+                        && !order.exists()
                         && cutOff.knowsPrimary();
         return view.inTouch() && view.primary() >= 0 && view.primary() != backend && !well;
     }
@@ -213,68 +171,58 @@ public final class Upkeep {
         trouble =
                 firstOf(
                         withFailedCopy(own.trouble()),
-                        rival ? secondPrimary() : stray,
-                        failure,
+                        conflict.trouble(own),
+                        retries.failure(),
                         progress.trouble(),
                         Rollback.ofPrimary(record, own, maintenance));
         if (!view.inTouch()
-                || (view.paused() && order == Order.NONE)
-                || (own.trouble().code() == Code.DISK_BROKEN && order != Order.COPY)) {
-            endOrderInVain();
+                || (view.paused() && !order.exists())
+                || (own.trouble().code() == Code.DISK_BROKEN && !order.is(Order.COPY))) {
+            order.endIfFutile(now, trouble);
             return Step.REST;
         }
         boolean served =
                 source.is(State.PRIMARY)
                         && source.backend() == primary
                         && primary != backend
-                        && (order != Order.NONE || mayFollow(source));
-        servedAt = served ? now : servedAt;
+                        && (order.exists() || mayFollow(source));
+        if (served) {
+            order.primarySeen(now);
+        }
         Step step =
-                served && (order == Order.COPY || own.is(State.AWAITS_COPY))
+                served && (order.is(Order.COPY) || own.is(State.AWAITS_COPY))
                         ? detachOr(view, Step.COPY)
                         : decide(
                                 view,
                                 own,
                                 served ? Optional.of(source) : Optional.empty(),
                                 history);
-        if (maintenance && order == Order.NONE && !MaintenanceMode.permits(step)) {
+        if (maintenance && !order.exists() && !MaintenanceMode.permits(step)) {
             return Step.REST;
         }
         if (step == Step.DETACH) {
             attachment.expectReturn(now);
         }
-        if (step == Step.REST || (step == Step.FOLLOW && hasPassed(orderedAt, ORDER))) {
-            endOrderInVain();
+        if (step == Step.REST || (step == Step.FOLLOW && order.isOverdue(now))) {
+            order.endIfFutile(now, trouble);
         }
-        return now.compareTo(restUntil) < 0 && step != Step.DETACH && step != Step.ATTACH
+        return !retries.permitsStep(now) && step != Step.DETACH && step != Step.ATTACH
                 ? Step.REST
                 : step;
     }
 
     /// Unreadable files remain the problem after a failed attempt to replace them, but the remedy is now that of the failure.
     private Trouble withFailedCopy(Trouble own) {
-        return own.code() == Code.DISK_BROKEN && hasCopyFailed()
-                ? new Trouble(own.code(), own.cause() + "; " + failure.cause(), failure.remedy())
+        return own.code() == Code.DISK_BROKEN && retries.hasBaseBackupFailed()
+                ? new Trouble(
+                        own.code(),
+                        own.cause() + "; " + retries.failure().cause(),
+                        retries.failure().remedy())
                 : own;
-    }
-
-    private boolean hasCopyFailed() {
-        return failure.code() == Code.COPY_FAILED || failure.code() == Code.LOGIN_REFUSED;
     }
 
     private static Trouble firstOf(Trouble... troubles) {
         return Stream.of(troubles).filter(one -> !one.isNone()).findFirst().orElse(Trouble.NONE);
-    }
-
-    /// Cancels an operator's command that cannot be carried out. The command is not kept for later, because it may be
-    /// wrong by then.
-    ///
-    /// For example, an operator requests a base backup for C while the primary A is down. If the command ran hours
-    /// later, it could overwrite data on C that is needed by then.
-    private void endOrderInVain() {
-        if ((order == Order.FOLLOW && !trouble.isNone()) || hasPassed(servedAt, ORDER)) {
-            order = Order.NONE;
-        }
     }
 
     private void note(Duration time, ClusterView view, Report own, Report source) {
@@ -282,65 +230,20 @@ public final class Upkeep {
         if (view.inTouch() && view.primary() != primary) {
             primary = view.primary();
             cutOff.primaryChanged();
-            movedAt = now;
-            forgetFailure();
+            standby.primaryChanged(now);
+            retries.reset();
         }
         if (view.inTouch()) {
             cutOff.note(now, own, primary, source);
         }
-        if (own.state() != last.state()) {
-            stateSince = now;
-            movedAt = now;
-            if (own.is(State.STOPPED) && !acted) {
-                forgetFailure();
-            }
+        if (own.is(State.STOPPED) && !standby.last().is(State.STOPPED) && !acted) {
+            retries.reset();
         }
         acted = false;
-        boolean streams = own.streamsFrom(primary);
-        // A WAL receiver appears to stream for a moment even if the primary refuses its request.
-        streamed = streams && last.streamsFrom(primary);
-        if (streamed
-                || !(own.is(State.STANDBY) || own.is(State.STARTING))
-                || !source.is(State.PRIMARY)
-                || !own.position().equals(last.position())) {
-            movedAt = now;
-        }
-        attachment.note(now, view.inTouch() && streams, view.isAttached(backend));
-        noteRivalry(own, source);
+        standby.note(now, own, primary, source);
+        attachment.note(now, view.inTouch() && own.streamsFrom(primary), view.isAttached(backend));
+        conflict.note(own, source, primary, standby.streams(), bindingRecord());
         progress.note(now, own);
-        if (streamed || own.is(State.EMPTY) || (own.is(State.PRIMARY) && primary == backend)) {
-            stray = Trouble.NONE;
-        }
-        last = own;
-    }
-
-    /// Detects whether this server and the cluster's primary have both written a timeline with the same number.
-    /// Timeline 1 is exempt, because no promotion chooses that number.
-    private void noteRivalry(Report own, Report source) {
-        // An isolated server that is not ahead can also be a file system snapshot of the primary.
-        boolean ahead = own.has(Flag.ISOLATED) && source.is(State.PRIMARY) && !source.hasAllOf(own);
-        boolean late =
-                own.timeline() == record.timeline()
-                        && (rival || own.is(State.PRIMARY) || primary == backend)
-                        && isLateSuccessor(own);
-        if (own.is(State.PRIMARY) || own.is(State.CRASHED_PRIMARY) || ahead || late) {
-            written = own.timeline();
-        } else if (streamed || own.is(State.EMPTY)) {
-            written = 0;
-        }
-        boolean same =
-                source.is(State.PRIMARY) && source.timeline() == written && !isSuperseded(source);
-        rival = written > 1 && (late || (primary != backend && (rival || same)));
-    }
-
-    private Trouble secondPrimary() {
-        return new Trouble(
-                Code.SECOND_PRIMARY,
-                last.is(State.PRIMARY)
-                        ? "it runs as a second primary"
-                        : "it has run as a second primary",
-                "save the data that was written to it, then run on its host: pgwatchdog database copy "
-                        + backend);
     }
 
     private Step decide(ClusterView view, Report own, Optional<Report> source, WalHistory history) {
@@ -359,11 +262,13 @@ public final class Upkeep {
             trouble = kept;
             return detachOr(view, Step.REST);
         }
-        if (primary == backend && view.isAttached(backend) && isLateSuccessor(own)) {
+        if (primary == backend
+                && view.isAttached(backend)
+                && Rollback.isLateSuccessor(bindingRecord(), own)) {
             // This begins a failover, which finds the recorded primary.
             return Step.DETACH;
         }
-        if (rival && (own.answers() || own.is(State.STARTING))) {
+        if (conflict.hasReusedTimelineId() && (own.answers() || own.is(State.STARTING))) {
             return detachOr(view, Step.REST);
         }
         if (kept.isNone() && source.isPresent() && needsOfflineComparison(own, source.get())) {
@@ -429,10 +334,11 @@ public final class Upkeep {
         boolean isolated = own.has(Flag.ISOLATED);
         boolean due =
                 switch (own.state()) {
-                    case STARTING -> isolated || hasPassed(stateSince, STALLED);
+                    case STARTING -> isolated || standby.isInStateFor(STALLED);
                     case CRASHED_PRIMARY, CRASHED_STANDBY ->
-                            (isolated || !failure.isNone()) && hasPassed(stateSince, RESTART);
-                    case STOPPED -> order == Order.FOLLOW;
+                            (isolated || !retries.failure().isNone())
+                                    && standby.isInStateFor(RESTART);
+                    case STOPPED -> order.is(Order.FOLLOW);
                     default -> false;
                 };
         return due && own.timeline() > 0 && own.systemId().equals(source.systemId());
@@ -448,15 +354,8 @@ public final class Upkeep {
         Relation relation = history.relationOf(own, source);
         if (relation == Relation.DESCENDANT) {
             // The primary may be the one that is outdated, until a failover in progress has ended.
-            if (hasPassed(movedAt, STALLED)) {
-                stray =
-                        Trouble.needsCopy(
-                                Code.AHEAD_OF_PRIMARY,
-                                backend,
-                                "it is on timeline "
-                                        + own.timeline()
-                                        + ", which is later than the primary's");
-                trouble = stray;
+            if (standby.isStalledFor(STALLED)) {
+                trouble = conflict.foundAhead(own);
             }
             return own.has(Flag.ISOLATED) || own.is(State.STANDBY)
                     ? restIfRunning(own, stalled(view) ? Step.DETACH : Step.REST)
@@ -464,11 +363,10 @@ public final class Upkeep {
         }
         if (relation == Relation.UNRELATED && own.timeline() == source.timeline()) {
             // pg_rewind cannot tell two timelines with the same number apart.
-            stray = secondPrimary();
-            trouble = stray;
+            trouble = conflict.foundUnrelated(own);
             return restIfRunning(own, detachOr(view, Step.REST));
         }
-        stray = Trouble.NONE;
+        conflict.foundRelated();
         if (!history.hasLeft(own, source)) {
             return Optional.empty();
         }
@@ -486,10 +384,12 @@ public final class Upkeep {
     /// Returns the step for a server that is starting. It may need WAL from the primary before it accepts connections.
     private Step starting(
             ClusterView view, Report own, Optional<Report> source, WalHistory history) {
-        if (source.isPresent() && hasPassed(movedAt, AGAIN_MAX) && history.isGoneFor(own)) {
+        if (source.isPresent()
+                && standby.isStalledFor(RetrySchedule.LONGEST_PAUSE)
+                && history.isGoneFor(own)) {
             return walMissing(view, source);
         }
-        if (trouble.isNone() && hasPassed(stateSince, START)) {
+        if (trouble.isNone() && standby.isInStateFor(START)) {
             trouble =
                     new Trouble(
                             Code.START_FAILED,
@@ -499,22 +399,22 @@ public final class Upkeep {
         }
         return source.filter(it -> !cutOff.holds(now, it) && it.systemId().equals(own.systemId()))
                                 .isPresent()
-                        && hasPassed(stateSince, AGAIN)
+                        && standby.isInStateFor(RetrySchedule.FIRST_PAUSE)
                 ? Step.FOLLOW
                 : Step.REST;
     }
 
     private Step after(Duration wait, Step step) {
-        return (hasPassed(stateSince, wait) && now.compareTo(nextStart) >= 0) || order != Order.NONE
+        return (standby.isInStateFor(wait) && retries.permitsStart(now)) || order.exists()
                 ? step
                 : Step.REST;
     }
 
     private Step stopped() {
-        if (order == Order.FOLLOW) {
+        if (order.is(Order.FOLLOW)) {
             return primary == backend ? Step.START_HELD_BACK : Step.START;
         }
-        if (failure.isNone() && hasPassed(stateSince, STALLED)) {
+        if (retries.failure().isNone() && standby.isInStateFor(STALLED)) {
             trouble =
                     new Trouble(
                             Code.STOPPED,
@@ -527,8 +427,8 @@ public final class Upkeep {
     private Step asPrimary(
             ClusterView view, Report own, Optional<Report> source, WalHistory history) {
         if (primary == backend) {
-            order = Order.NONE;
-            if (view.isAttached(backend) && isSuperseded(own)) {
+            order.end();
+            if (view.isAttached(backend) && Rollback.isSuperseded(bindingRecord(), own)) {
                 // This begins a failover, which finds the recorded primary.
                 return Step.DETACH;
             }
@@ -549,22 +449,18 @@ public final class Upkeep {
                 && own.timeline() != source.get().timeline()) {
             return Step.DEMOTE;
         }
-        trouble = secondPrimary();
+        trouble = conflict.secondPrimary(own);
         return Step.REST;
     }
 
     private boolean mayFollow(Report source) {
-        return !isSuperseded(source)
-                && (maintenance || !Rollback.isReservedForSuccessor(record, source, backend));
+        return !Rollback.isSuperseded(bindingRecord(), source)
+                && !Rollback.isReservedForSuccessor(bindingRecord(), source, backend);
     }
 
     /// In maintenance mode, the operator may have chosen another primary than the recorded one.
-    private boolean isSuperseded(Report server) {
-        return !maintenance && Rollback.isSuperseded(record, server);
-    }
-
-    private boolean isLateSuccessor(Report server) {
-        return !maintenance && Rollback.isLateSuccessor(record, server);
+    private ClusterRecord bindingRecord() {
+        return maintenance ? ClusterRecord.NONE : record;
     }
 
     private Step asClusterPrimary(Report own) {
@@ -575,9 +471,10 @@ public final class Upkeep {
                                 ? Step.TERMINATE
                                 : own.has(Flag.CHECKPOINT_DUE) ? Step.CHECKPOINT : Step.REST;
         if (step == Step.REST) {
-            forgetFailure();
+            retries.reset();
         }
-        Trouble refusal = failure.code() == Code.WAL_STALLED ? failure : Trouble.NONE;
+        Trouble refusal =
+                retries.failure().code() == Code.WAL_STALLED ? retries.failure() : Trouble.NONE;
         trouble =
                 firstOf(
                         refusal,
@@ -589,8 +486,8 @@ public final class Upkeep {
 
     /// Returns the step for a standby when the primary was not queried or does not respond.
     private Step alone(ClusterView view, Report own) {
-        if (streamed && !needsPrimary(view, own)) {
-            forgetFailure();
+        if (standby.streams() && !needsPrimary(view, own)) {
+            retries.reset();
             trouble = firstOf(replayTrouble(own), Slots.unused(own));
         }
         return Step.REST;
@@ -605,7 +502,7 @@ public final class Upkeep {
             return repair.get();
         }
         if (own.has(Flag.NEEDS_RESTART)) {
-            trouble = firstOf(failure, replayTrouble(own));
+            trouble = firstOf(retries.failure(), replayTrouble(own));
             return detachOr(view, restart(own));
         }
         if (own.streamsFrom(primary) && own.receiver().managed()) {
@@ -614,12 +511,12 @@ public final class Upkeep {
         if (own.receiver().streams() && !own.receiver().managed()) {
             return foreign(view, own, source);
         }
-        if (hasPassed(movedAt, STALLED) && history.isGoneFor(own)) {
+        if (standby.isStalledFor(STALLED) && history.isGoneFor(own)) {
             return walMissing(view, Optional.of(source));
         }
         // The WAL receiver of a delayed standby starts only when the delay has passed for all WAL
         // that it has.
-        if (hasPassed(movedAt, STALLED) && trouble.isNone() && !own.isDelayedStandby()) {
+        if (standby.isStalledFor(STALLED) && trouble.isNone() && !own.isDelayedStandby()) {
             trouble = whyNotStreaming(own);
         }
         return stalled(view) ? Step.DETACH : Step.FOLLOW;
@@ -664,7 +561,7 @@ public final class Upkeep {
     }
 
     private boolean stalled(ClusterView view) {
-        return view.isAttached(backend) && hasPassed(movedAt, STALLED);
+        return view.isAttached(backend) && standby.isStalledFor(STALLED);
     }
 
     /// Returns the step for a standby that streams with settings that pgwatchdog did not write. These settings may
@@ -693,18 +590,18 @@ public final class Upkeep {
     }
 
     private Step following(ClusterView view, Report own, Report source) {
-        if (!streamed) {
+        if (!standby.streams()) {
             return Step.REST;
         }
         if (view.isAttached(backend) || own.isDelayedStandby()) {
-            order = Order.NONE;
+            order.end();
         }
-        forgetFailure();
+        retries.reset();
         trouble = firstOf(own.trouble(), replayTrouble(own));
         if (own.isDelayedStandby()) {
             return detachOr(view, Step.REST);
         }
-        return (order != Order.NONE || attachment.isWanted(backend))
+        return (order.exists() || attachment.isWanted(backend))
                         && trouble.isNone()
                         && !view.isAttached(backend)
                         && own.lagBehind(source) <= LAG_MAX
@@ -713,8 +610,9 @@ public final class Upkeep {
     }
 
     private Step diverged(ClusterView view, Report source) {
-        if (failure.code() == Code.REWIND_REFUSED || failure.code() == Code.COPY_FAILED) {
-            return unusable(view, Optional.of(source), failure);
+        if (retries.failure().code() == Code.REWIND_REFUSED
+                || retries.failure().code() == Code.COPY_FAILED) {
+            return unusable(view, Optional.of(source), retries.failure());
         }
         if (!means.local()) {
             trouble =
@@ -728,7 +626,7 @@ public final class Upkeep {
 
     /// Returns the step for a server that only a new base backup can repair.
     private Step unusable(ClusterView view, Optional<Report> source, Trouble why) {
-        trouble = hasCopyFailed() ? failure : why;
+        trouble = retries.hasBaseBackupFailed() ? retries.failure() : why;
         if (source.isEmpty()) {
             return Step.REST;
         }
@@ -748,56 +646,17 @@ public final class Upkeep {
         now = time;
         acted = step != Step.FOLLOW && step != Step.ATTACH && step != Step.DETACH;
         if (!result.isNone()) {
-            failure = result;
-            trouble =
-                    last.trouble().code() == Code.DISK_BROKEN
-                            ? withFailedCopy(last.trouble())
-                            : result;
+            retries.failed(now, result);
+            Trouble reported = standby.last().trouble();
+            trouble = reported.code() == Code.DISK_BROKEN ? withFailedCopy(reported) : result;
             // Ending the command reports the reason to the operator who is waiting for it.
-            order = Order.NONE;
-            rest(result.code() == Code.COPY_FAILED ? COPY_AGAIN : pause);
+            order.end();
             return;
         }
-        switch (step) {
-            case COPY, REWIND -> {
-                order = order == Order.COPY ? Order.FOLLOW : order;
-                written = 0;
-                stray = Trouble.NONE;
-                forgetFailure();
-            }
-            // The server may exit again immediately, for example if the disk is full.
-            case START, START_HELD_BACK -> {
-                failure = failure.code() == Code.START_FAILED ? Trouble.NONE : failure;
-                nextStart = now.plus(pause);
-                pause = longer(pause);
-            }
-            case FOLLOW -> {
-                failure = Trouble.NONE;
-                restUntil = now.plus(AGAIN);
-            }
-            case RESTART, CHECKPOINT -> restUntil = now.plus(AGAIN);
-            case REST, DEMOTE, ATTACH, DETACH, TERMINATE -> {}
+        retries.succeeded(now, step);
+        if (step == Step.COPY || step == Step.REWIND) {
+            order.filesRepaired();
+            conflict.repaired();
         }
-    }
-
-    private void rest(Duration length) {
-        restUntil = now.plus(length);
-        pause = longer(pause);
-    }
-
-    private static Duration longer(Duration length) {
-        Duration twice = length.multipliedBy(2);
-        return twice.compareTo(AGAIN_MAX) < 0 ? twice : AGAIN_MAX;
-    }
-
-    private void forgetFailure() {
-        failure = Trouble.NONE;
-        pause = AGAIN;
-        restUntil = Duration.ZERO;
-        nextStart = Duration.ZERO;
-    }
-
-    private boolean hasPassed(Duration since, Duration length) {
-        return now.minus(since).compareTo(length) >= 0;
     }
 }
