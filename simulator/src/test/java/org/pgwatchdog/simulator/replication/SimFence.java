@@ -20,6 +20,9 @@ final class SimFence {
     private long permitEnd;
     private boolean allowed = true;
 
+    /// Whether the permit is the initial one that a server has before any leader has granted one.
+    private boolean initial;
+
     enum Last {
         UNLISTED,
         /// A primary whose permit has not ended.
@@ -50,13 +53,15 @@ final class SimFence {
         if (last == Last.UNLISTED) {
             permitEnd = world.now() + GRACE;
             allowed = true;
+            initial = true;
         }
-        apply(last != Last.UNLISTED);
+        apply(!initial || !isValid());
     }
 
     void permit(boolean isAllowed, long end) {
         allowed = isAllowed;
         permitEnd = end;
+        initial = false;
         apply(true);
     }
 
