@@ -55,6 +55,9 @@ public interface Cluster {
     /// Tells the cluster that this backend is the primary now. Returns at once.
     default void promoted(int backend) {}
 
+    /// Tells the bridge whether the cluster record determines the primary. Returns at once.
+    default void recordApplies(boolean applies) {}
+
     /// Has the pools let go of the primary, and the cluster replace it by this backend. That ends in [Replication#failOver].
     ///
     /// @return why not; empty if it is done

@@ -288,6 +288,7 @@ public final class Replication implements AutoCloseable {
         rehearseOnce();
         samplePrimary();
         databases.records().sampleBound();
+        cluster.recordApplies(databases.records().local().isInUse() && !cluster.isInMaintenance());
         ClusterView view = cluster.view();
         if (!isVacant(view)) {
             states = List.of();

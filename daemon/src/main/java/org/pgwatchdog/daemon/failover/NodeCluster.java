@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -77,6 +78,7 @@ final class NodeCluster implements Cluster, Nodes {
     private final RestartNotices restarts = new RestartNotices(this, System::nanoTime);
     private final Map<Integer, Beside> beside = new ConcurrentHashMap<>();
 
+    private final AtomicBoolean recordApplies = new AtomicBoolean();
     private volatile Optional<EvidenceSource> evidence = Optional.empty();
 
     private record Beside(Set<NodeId> nodes, long at) {}
@@ -353,6 +355,13 @@ final class NodeCluster implements Cluster, Nodes {
     @Override
     public void promoted(int backend) {
         bridge.offer(new BridgeEvent.Promoted(backend));
+    }
+
+    @Override
+    public void recordApplies(boolean applies) {
+        if (recordApplies.getAndSet(applies) != applies) {
+            bridge.offer(new BridgeEvent.RecordApplies(applies));
+        }
     }
 
     @Override

@@ -224,6 +224,7 @@ public final class BridgeEngine {
                     execution.commands().furthestFound(token, id);
             case BridgeEvent.StandbyStreams(var id) -> standbyStreams(id);
             case BridgeEvent.Promoted(var id) -> promoted(id);
+            case BridgeEvent.RecordApplies(var applies) -> state.recordApplies(applies);
             case BridgeEvent.HookEnded(var token, var succeeded, var detail) -> {
                 execution.commands().ended(token, succeeded, detail);
                 follow.hookEnded(token, succeeded, detail);

@@ -116,6 +116,10 @@ public sealed interface BridgeEvent {
     /// What runs in place of `failover_command` has seen this backend as the primary. Comes before its [HookEnded].
     record Promoted(int backend) implements BridgeEvent {}
 
+    /// Whether the cluster record determines the primary from now on. The engine then leaves it to replication to correct the
+    /// backend status, and no longer infers the primary from what the standbys follow.
+    record RecordApplies(boolean applies) implements BridgeEvent {}
+
     /// The end of [BridgeAction.RunHook].
     record HookEnded(long token, boolean succeeded, String detail) implements BridgeEvent {}
 

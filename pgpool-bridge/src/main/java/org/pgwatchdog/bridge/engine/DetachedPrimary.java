@@ -30,9 +30,7 @@ final class DetachedPrimary {
     /// Called in each step.
     void tick() {
         boolean possible =
-                state.leads()
-                        && state.settings().primaryMayMove()
-                        && (isSearching() || watch.hasLostPrimary());
+                state.leads() && state.infersPrimary() && (isSearching() || watch.hasLostPrimary());
         if (!possible) {
             token = -1;
             due = MonotonicTime.NEVER;

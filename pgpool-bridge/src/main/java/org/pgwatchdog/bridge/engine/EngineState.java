@@ -29,6 +29,7 @@ final class EngineState {
     private long lastToken;
     private int replaced = -1;
     private boolean begunFromFile;
+    private boolean recordApplies;
 
     private record Alarm(MonotonicTime at, Duration pause) {}
 
@@ -41,6 +42,19 @@ final class EngineState {
     /// Whether the module `replication` chooses the primary and decides which standbys are attached.
     boolean isReplicationManaged() {
         return managedReplication;
+    }
+
+    void recordApplies(boolean applies) {
+        recordApplies = applies;
+    }
+
+    /// Whether the engine may change the primary because of what it observes. See [BridgeEvent.RecordApplies].
+    boolean infersPrimary() {
+        return settings.primaryMayMove() && !recordApplies;
+    }
+
+    boolean doesRecordApply() {
+        return recordApplies;
     }
 
     /// Whether the local pool has only the primary attached. Its backend status then says nothing about the standbys.

@@ -12,7 +12,8 @@ import org.pgwatchdog.core.model.MonotonicTime;
 /// pools. One survey runs at a time, and the pause before the next grows from 1 s to 5 s.
 ///
 /// While there is a primary, checks now and then that it still is one: a cluster manager of the databases (Patroni,
-/// repmgr) moves the role too fast for a health check to notice. Natives never notice.
+/// repmgr) moves the role too fast for a health check to notice. Natives never notice. A cluster record
+/// makes this check unnecessary.
 final class PrimaryWatch {
     private final EngineState state;
     private final FailoverExecutor execution;
@@ -39,12 +40,13 @@ final class PrimaryWatch {
     /// Called in each step.
     void tick() {
         lostBefore &= state.backends().primary() < 0;
+        boolean nowMissing = state.backends().primary() < 0;
         boolean possible =
                 state.leads()
                         && execution.isIdle()
                         && state.settings().primaryReplica()
-                        && !state.backends().up().isEmpty();
-        boolean nowMissing = state.backends().primary() < 0;
+                        && !state.backends().up().isEmpty()
+                        && (nowMissing || !state.doesRecordApply());
         if (!possible || nowMissing != missing) {
             missing = nowMissing;
             token = -1;

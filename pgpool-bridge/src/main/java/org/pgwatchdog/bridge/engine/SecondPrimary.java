@@ -96,7 +96,7 @@ final class SecondPrimary {
     private boolean isBesidePrimary(Finding second) {
         int primary = state.backends().primary();
         return state.leads()
-                && state.settings().primaryMayMove()
+                && state.infersPrimary()
                 && state.backends().isUp(primary)
                 && state.backends().isUp(second.backend())
                 && second.backend() != primary;

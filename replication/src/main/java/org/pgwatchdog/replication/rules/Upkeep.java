@@ -442,7 +442,11 @@ public final class Upkeep {
         Relation relation = history.relationOf(own, source.get());
         if (view.isAttached(backend)) {
             // One that was promoted a moment ago is not the cluster's primary yet.
-            return relation == Relation.DESCENDANT ? Step.REST : Step.DETACH;
+            boolean unrecorded =
+                    bindingRecord().isInUse()
+                            && record.primary() != backend
+                            && standby.isInStateFor(STALLED);
+            return relation == Relation.DESCENDANT && !unrecorded ? Step.REST : Step.DETACH;
         }
         if (means.local()
                 && relation != Relation.DESCENDANT

@@ -152,6 +152,7 @@ final class SimBridgedPool {
     }
 
     private void poll() {
+        offer(new BridgeEvent.RecordApplies(daemon.host.copy.record().isInUse()));
         offer(pool.look());
         daemon.after(POLL, this::poll);
     }
