@@ -25,6 +25,18 @@ final class SecondPrimaryTest {
     }
 
     @Test
+    void serversAreNotSurveyedWhileTheClusterRecordDeterminesThePrimary() {
+        run.send(new BridgeEvent.RecordApplies(true));
+        run.leads("uuu", 1);
+        run.pass(EngineLimits.PRIMARY_CHECK.multipliedBy(3));
+        assertThat(run.all(BridgeAction.Survey.class)).isEmpty();
+
+        run.send(new BridgeEvent.RecordApplies(false));
+        run.pass(EngineLimits.PRIMARY_CHECK);
+        assertThat(run.all(BridgeAction.Survey.class)).isNotEmpty();
+    }
+
+    @Test
     void oldPrimaryThatIsAttachedIsDetachedAgain() {
         run.leads("udu", 0);
         run.run(attach(1));

@@ -93,6 +93,17 @@ final class UpkeepTest {
         assertThat(during(1, primary(1, 1, 150))).containsExactly(Step.DEMOTE);
     }
 
+    /// The backend status can come from a leader that was down during the failover.
+    @Test
+    void aReplacedPrimaryInAnOutdatedStatusIsDetached() {
+        view = view(1, 0, 1);
+        assertThat(during(1, primary(1, 1, 150))).doesNotContain(Step.DETACH);
+        upkeep.compareWith(
+                new ClusterRecord(9, 0, 2, Set.of(1), Set.of())
+                        .with(new WalBound(source.systemId(), source.position(), 0), Set.of()));
+        assertThat(during(1, primary(1, 1, 150))).containsExactly(Step.DETACH);
+    }
+
     @Test
     void nothingIsRewoundUnlessThePrimaryAnswers() {
         source = silent(0);

@@ -5,6 +5,7 @@ import static org.pgwatchdog.replication.rules.Reports.after;
 import static org.pgwatchdog.replication.rules.Reports.cutOff;
 import static org.pgwatchdog.replication.rules.Reports.primary;
 import static org.pgwatchdog.replication.rules.Reports.silent;
+import static org.pgwatchdog.replication.rules.Reports.streaming;
 import static org.pgwatchdog.replication.rules.Reports.view;
 
 import java.time.Duration;
@@ -84,7 +85,7 @@ final class WalBoundTest {
     }
 
     @Test
-    void primaryIsSupersededOnlyByAnotherOnALaterTimeline() {
+    void primaryIsSupersededOnlyByTheRecordedOneOnTheSameOrALaterTimeline() {
         String system = primary(1, 1, 900).systemId();
         var later = new WalPosition(2, 500);
         ClusterRecord record =
@@ -92,7 +93,13 @@ final class WalBoundTest {
                         .with(new WalBound(system, later, 0), Set.of());
 
         assertThat(Rollback.isSuperseded(record, primary(1, 1, 900))).isTrue();
-        assertThat(Rollback.isSuperseded(record, primary(1, 2, 100))).as("same timeline").isFalse();
+        assertThat(Rollback.isSuperseded(record, streaming(1, 2, 100, 0))).as("standby").isFalse();
+        assertThat(Rollback.isSuperseded(record, primary(1, 2, 100)))
+                .as("same timeline ID")
+                .isTrue();
+        assertThat(Rollback.isSuperseded(record, primary(1, 3, 900)))
+                .as("promoted later")
+                .isFalse();
         assertThat(Rollback.isSuperseded(record, primary(0, 1, 900))).as("recorded").isFalse();
         assertThat(
                         Rollback.isSuperseded(

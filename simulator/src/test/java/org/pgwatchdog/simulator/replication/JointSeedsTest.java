@@ -59,14 +59,6 @@ final class JointSeedsTest {
         assertThat(new JointRun(104, Mutant.NONE).withPrimaryOnly().run()).isEmpty();
     }
 
-    /// With two hosts and a witness store, an outdated backend status names a primary that has been replaced.
-    @Test
-    void aReplacedPrimaryInAnOutdatedStatusIsDetached() {
-        JointRun run = new JointRun(59, Mutant.NONE);
-        assertThat(run.run()).isEmpty();
-        assertThat(run.world.story).anyMatch(line -> line.contains("keeper 0: DETACH as PRIMARY"));
-    }
-
     /// These seeds have rare situations. In 201, 953, 1116 and 1701, an outdated backend status names a replaced primary. In 800, 852,
     /// 1626 and 1870, a lost successor returns with a timeline of its own. In 934, the only standby is detached but healthy.
     /// In 584, the successor is set back to before its promotion, and the replaced primary returns. In 706, 1558 and 1713,
