@@ -29,6 +29,7 @@ final class StuckPool {
     private MonotonicTime nextWaking = MonotonicTime.NEVER;
     private MonotonicTime lastWaking = MonotonicTime.NEVER;
     private MonotonicTime nextAbort = MonotonicTime.NEVER;
+    private boolean abortedBefore;
 
     StuckPool(EngineState state) {
         this.state = state;
@@ -71,6 +72,8 @@ final class StuckPool {
 
     /// Pgpool-II connects to every attached backend when it searches for the primary. If a second host is lost meanwhile,
     /// it retries that connection for half a minute, and handles the request to detach that backend only afterwards.
+    /// If the connection was already established, it waits for the answer without a time limit. Therefore, if aborting the
+    /// connection attempts does not help, the established connections are reset as well.
     private void abortSearchOfLostBackends(Optional<PoolView> view) {
         List<Integer> lost =
                 state.backends().down().stream()
@@ -78,11 +81,16 @@ final class StuckPool {
                         .toList();
         if (lost.isEmpty() || !state.isReplicationManaged() || !state.settings().canApply()) {
             nextAbort = MonotonicTime.NEVER;
+            abortedBefore = false;
         } else if (nextAbort.isNever()) {
             nextAbort = state.now().plus(EngineLimits.STUCK_POOL);
         } else if (state.now().hasReached(nextAbort)) {
             nextAbort = state.now().plus(EngineLimits.STUCK_POOL);
             state.act(new BridgeAction.StopWaiting(lost));
+            if (abortedBefore) {
+                state.act(new BridgeAction.ReleasePool(lost, false));
+            }
+            abortedBefore = true;
         }
     }
 

@@ -85,6 +85,12 @@ final class ManagedReplicationTest {
         run.pass(EngineLimits.STUCK_POOL);
 
         assertThat(run.actions()).contains(new BridgeAction.StopWaiting(List.of(1)));
+        assertThat(run.all(BridgeAction.ReleasePool.class)).isEmpty();
+
+        // The pool still has not detached it, so it waits on an established connection.
+        run.pass(EngineLimits.STUCK_POOL);
+
+        assertThat(run.actions()).contains(new BridgeAction.ReleasePool(List.of(1), false));
     }
 
     @Test
