@@ -59,6 +59,11 @@ public final class Replication implements AutoCloseable {
     private final SlowServers slowServers;
     private final ReentrantLock replacing = new ReentrantLock();
     private final AtomicBoolean switching = new AtomicBoolean();
+
+    /// The standby that the current switchover has promoted; negative if there is none. If it fails while the switchover waits
+    /// for the former primary, an ordinary failover replaces it.
+    private volatile int switchedTo = -1;
+
     private final Map<Integer, CompletableFuture<Reply>> looks = new ConcurrentHashMap<>();
     private Duration pause = WATCH;
     private final PeriodicWatch watch =
@@ -155,7 +160,12 @@ public final class Replication implements AutoCloseable {
     /// @param successor the standby that an operator has chosen; negative if the best one is to be promoted
     public Reply failOver(int old, int successor) {
         Failover failover = failover(old, successor, false, false);
-        return run(switching.get() ? failover.planned() : failover.inAHurry(), old, FAILOVER);
+        boolean planned = switching.get() && old != switchedTo;
+        Reply reply = run(planned ? failover.planned() : failover.inAHurry(), old, FAILOVER);
+        if (planned && reply.succeeded() && reply.report().backend() != old) {
+            switchedTo = reply.report().backend();
+        }
+        return reply;
     }
 
     /// Stores in the cluster record whether an operator is detaching this standby, before the change takes effect. Does nothing
@@ -279,6 +289,7 @@ public final class Replication implements AutoCloseable {
         try {
             return new Switchover(databases, cluster).run(successor, oldReturns);
         } finally {
+            switchedTo = -1;
             switching.set(false);
         }
     }
