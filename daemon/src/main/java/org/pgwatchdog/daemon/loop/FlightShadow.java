@@ -95,25 +95,26 @@ final class FlightShadow<E, F> {
     }
 
     private void follow() {
-        try {
-            while (gaveUp == null) {
-                if (!takeOne()) {
-                    LockSupport.parkNanos(FORGOTTEN_STEPS_PAUSE.toNanos());
-                }
+        while (gaveUp == null) {
+            if (!takeOne()) {
+                LockSupport.parkNanos(FORGOTTEN_STEPS_PAUSE.toNanos());
             }
-        } catch (RuntimeException
-                | AssertionError failed) { // The real core did not fail in this step.
-            gaveUp = failed.toString();
-            LOG.warn("dumps of this process cannot be replayed: {}", gaveUp);
         }
     }
 
+    /// A failure is recorded under the lock, so that no dump takes a checkpoint of a core that has diverged.
     private synchronized boolean takeOne() {
         CoreLoop.Step<E, F> next = waiting.poll();
         if (next == null) {
             return false;
         }
-        take(next);
+        try {
+            take(next);
+        } catch (RuntimeException
+                | AssertionError failed) { // The real core did not fail in this step.
+            gaveUp = failed.toString();
+            LOG.warn("dumps of this process cannot be replayed: {}", gaveUp);
+        }
         return true;
     }
 
