@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.daemon.files.OwnFiles;
 import org.slf4j.Logger;
@@ -29,7 +31,12 @@ public final class KnownPeers implements AutoCloseable {
     private static final int FILE_BYTES_MAX = 1 << 20;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
+    /// The pause before a failed write is repeated.
+    private static final Duration RETRY = Duration.ofSeconds(2);
+
     private final Path file;
+    private final AtomicBoolean retrying = new AtomicBoolean();
+    private volatile boolean failing;
     private final Map<String, Kind> kinds = new ConcurrentSkipListMap<>();
 
     /// One waiting task is enough, because each writes the current state.
@@ -119,11 +126,28 @@ public final class KnownPeers implements AutoCloseable {
         kinds.forEach((name, kind) -> text.append(name + " " + kind.word() + "\n"));
         try {
             OwnFiles.replace(file, text.toString());
+            failing = false;
         } catch (IOException e) {
-            LOG.warn(
-                    "could not write {}, so after a restart each peer may connect without TLS until it has used TLS again: {}",
-                    file,
-                    e.toString());
+            if (!failing) {
+                LOG.warn(
+                        "could not write {}, and will keep trying; until then, a restart lets each peer connect without TLS until it has used TLS again: {}",
+                        file,
+                        e.toString());
+            }
+            failing = true;
+            retryLater();
+        }
+    }
+
+    /// After [#close], the writer discards the task.
+    private void retryLater() {
+        if (retrying.compareAndSet(false, true)) {
+            CompletableFuture.delayedExecutor(
+                            RETRY.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(() -> {
+                        retrying.set(false);
+                        writer.execute(this::write);
+                    });
         }
     }
 
