@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -319,10 +320,13 @@ public final class LocalServer {
             return Optional.empty();
         }
         long logged = log.length();
+        Instant begun = Instant.now();
         CommandOutcome outcome = PostgresPrograms.of(data).start(log.target(), START_MAX);
         return data.runs()
                 ? Optional.empty()
-                : log.lastError(logged).or(() -> Optional.of(PostgresPrograms.complaint(outcome)));
+                : log.lastError(logged)
+                        .or(() -> new CollectedLog(data).lastError(begun))
+                        .or(() -> Optional.of(PostgresPrograms.complaint(outcome)));
     }
 
     /// Removes what only the start needed, whoever has started the server. It must be running.

@@ -7,17 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import org.pgwatchdog.command.CommandOutcome;
 
 /// The file to which a server prints, and what it last complained of there.
 final class ServerLog {
     private static final int TAIL_BYTES = 8192;
-    private static final Pattern ERROR = Pattern.compile("\\b(FATAL|PANIC): ");
-
-    /// What a server tells each client while it starts or stops.
-    private static final String PASSING = "the database system is ";
-
     private final DataDirectory data;
     private final Path fallback;
     private volatile Optional<Path> known = Optional.empty();
@@ -75,18 +68,10 @@ final class ServerLog {
     Optional<String> lastError(long from) {
         try (FileChannel file = FileChannel.open(known.orElse(fallback))) {
             file.position(Math.max(from, file.size() - TAIL_BYTES));
-            return new String(
+            return CollectedLog.lastErrorIn(
+                    new String(
                             Channels.newInputStream(file).readNBytes(TAIL_BYTES),
-                            StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> !line.contains(PASSING))
-                    .flatMap(line ->
-                            ERROR.matcher(line)
-                                    .results()
-                                    .limit(1)
-                                    .map(found -> line.substring(found.end())))
-                    .reduce((_, later) -> later)
-                    .map(line -> CommandOutcome.printable(line.strip()));
+                            StandardCharsets.UTF_8));
         } catch (IOException _) {
             return Optional.empty();
         }

@@ -1,0 +1,33 @@
+package org.pgwatchdog.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CollectedLogTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "2026-01-05 10:00:00.000 UTC [7] FATAL:  could not load server certificate",
+                "2026-01-05 10:00:00.000 UTC,,,7,,5f.7,2,,2026-01-05 10:00:00 UTC,,0,FATAL,F0000,\"could not load server certificate\",,,,,,,,,\"\",\"postmaster\",,0",
+                "{\"pid\":7,\"error_severity\":\"FATAL\",\"state_code\":\"F0000\",\"message\":\"could not load server certificate\",\"query_id\":0}"
+            })
+    void errorIsFoundInEachLogFormat(String line) {
+        assertThat(
+                        CollectedLog.lastErrorIn(
+                                "LOG:  starting PostgreSQL 17.2\n"
+                                        + line
+                                        + "\nFATAL:  the database system is shutting down\n"))
+                .contains("could not load server certificate");
+    }
+
+    @Test
+    void errorOfAnEarlierStartIsIgnored() {
+        assertThat(
+                        CollectedLog.lastErrorIn(
+                                "PANIC:  could not write to file\nLOG:  starting PostgreSQL 17.2\n"))
+                .isEmpty();
+    }
+}
