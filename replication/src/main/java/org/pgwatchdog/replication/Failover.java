@@ -196,7 +196,7 @@ final class Failover {
             return;
         }
         promoted = true;
-        log.promoting(successor, reports, succession.lossBytes());
+        log.promoting(successor, reports, succession.lossBytes(), succession.keepsAllCommits());
         databases.noteTimeline(backend, Math.max(successor.timeline(), highest) + 1);
         if (!heard(databases.send(Order.of(Order.Kind.PROMOTE, backend, (int) highest)))) {
             lookAgain();

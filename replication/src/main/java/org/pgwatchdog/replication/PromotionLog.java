@@ -73,12 +73,19 @@ final class PromotionLog {
     /// Records that this standby is about to be promoted.
     ///
     /// @param lossBytes how much WAL it is known to lack
-    void promoting(Report successor, Map<Integer, Report> reports, long lossBytes) {
+    /// @param keepsAllCommits see [Succession#keepsAllCommits]
+    void promoting(
+            Report successor,
+            Map<Integer, Report> reports,
+            long lossBytes,
+            boolean keepsAllCommits) {
         if (chosen == successor.backend()) {
             return;
         }
         chosen = successor.backend();
-        events.accept(PromotionEvent.PROMOTION_LOSS, loss(successor, old(reports), lossBytes));
+        events.accept(
+                PromotionEvent.PROMOTION_LOSS,
+                loss(successor, old(reports), lossBytes, keepsAllCommits));
         events.accept(
                 PromotionEvent.PROMOTION_CHOICE,
                 "promoting backend "
@@ -136,7 +143,7 @@ final class PromotionLog {
     }
 
     /// The loss is known only if the old primary can write no more WAL and the end of its WAL has been read.
-    private static String loss(Report successor, Report old, long bytes) {
+    private static String loss(Report successor, Report old, long bytes, boolean keepsAllCommits) {
         boolean isFinal =
                 switch (old.state()) {
                     case STOPPED, CRASHED_PRIMARY, CRASHED_STANDBY, STANDBY, STARTING ->
@@ -147,7 +154,12 @@ final class PromotionLog {
             return "no WAL is lost: the successor has all WAL of backend " + old.backend();
         }
         if (isFinal && bytes > 0) {
-            return bytes + " bytes of WAL are lost: no available standby has received them";
+            return bytes
+                    + " bytes of WAL are lost: no available standby has received them"
+                    + (keepsAllCommits ? ", and they contain no acknowledged commit" : "");
+        }
+        if (keepsAllCommits) {
+            return "no acknowledged commit is lost, because replication is synchronous; the old primary may have later WAL";
         }
         return "the amount of lost WAL is unknown, because the old primary's final LSN could not be compared"
                 + (bytes > 0 ? "; at least " + bytes + " bytes are lost" : "");

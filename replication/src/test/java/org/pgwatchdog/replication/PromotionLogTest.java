@@ -36,13 +36,19 @@ class PromotionLogTest {
     void theLossIsUnknownIfTheOldPrimaryDoesNotRespond() {
         Map<Integer, Report> reports =
                 Map.of(0, Report.unknown(0), 1, standby(1, 0x20), 2, standby(2, 0x10));
-        log.promoting(standby(1, 0x20), reports, 0);
-        log.promoting(standby(1, 0x20), reports, 0);
+        log.promoting(standby(1, 0x20), reports, 0, false);
+        log.promoting(standby(1, 0x20), reports, 0, false);
         assertThat(events).hasSize(2);
         assertThat(events.getFirst()).startsWith("the amount of lost WAL is unknown");
         assertThat(events.getLast())
                 .isEqualTo(
                         "promoting backend 1 at LSN 0/20 on timeline 1, because it has the most WAL");
+    }
+
+    @Test
+    void noAcknowledgedCommitIsLostIfTheSuccessorIsProvenToHaveThem() {
+        log.promoting(standby(1, 0x20), Map.of(0, Report.unknown(0), 1, standby(1, 0x20)), 0, true);
+        assertThat(events.getFirst()).startsWith("no acknowledged commit is lost");
     }
 
     @Test
@@ -86,7 +92,7 @@ class PromotionLogTest {
         }
         Map<Integer, Report> reports = Map.of(0, old, 1, standby(1, 0x20));
         promotion.start(reports);
-        promotion.promoting(standby(1, 0x20), reports, lossBytes);
+        promotion.promoting(standby(1, 0x20), reports, lossBytes, false);
         promotion.done(1);
         return PromotionSummary.read(
                 texts.getOrDefault(PromotionEvent.PROMOTION_STARTED, ""),

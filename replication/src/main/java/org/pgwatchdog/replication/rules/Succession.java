@@ -76,6 +76,7 @@ public final class Succession {
     private int promoted = -1;
 
     private long lossBytes;
+    private boolean keepsAllCommits;
     private ClusterRecord record = ClusterRecord.NONE;
 
     /// The promotion request: which primary to replace, and which standby to prefer.
@@ -174,6 +175,11 @@ public final class Succession {
     /// How much WAL the standbys were known to lack when they were last compared.
     public long lossBytes() {
         return lossBytes;
+    }
+
+    /// Whether synchronous replication shows that the chosen successor has every acknowledged commit.
+    public boolean keepsAllCommits() {
+        return keepsAllCommits;
     }
 
     /// Returns the next step.
@@ -529,6 +535,7 @@ public final class Succession {
                         .collect(Collectors.toSet());
         DataLoss loss = new DataLoss(names, wish, standbys, unknown, furthest, record, compared);
         lossBytes = loss.bytes();
+        keepsAllCommits = !wish.forced() && loss.isSynchronous();
         Optional<String> risk =
                 wish.forced() ? Optional.empty() : risk(elapsed, view, loss, strays);
         return ambiguity(latest)
