@@ -23,6 +23,7 @@ import org.pgwatchdog.daemon.doctor.Doctor;
 import org.pgwatchdog.daemon.doctor.DoctorReport;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
+import org.pgwatchdog.daemon.doctor.host.FirewallCheck;
 import org.pgwatchdog.daemon.doctor.host.NodeSubject;
 import org.pgwatchdog.daemon.service.BootUnits;
 import org.pgwatchdog.daemon.service.ServiceUser;
@@ -84,7 +85,9 @@ final class DoctorCommand implements Callable<Integer> {
         WatchdogSettings settings = subject().settings();
         DoctorReport report;
         try (var _ = Terminal.waiting("checking")) {
+            Optional<CheckFinding> firewall = FirewallCheck.of(settings);
             report = examine(settings);
+            report = firewall.map(report::before).orElse(report);
         }
         var out = Objects.requireNonNull(spec).commandLine().getOut();
         out.println(

@@ -44,6 +44,13 @@ public record DoctorReport(List<CheckFinding> findings) {
         return new DoctorReport(all);
     }
 
+    /// This report with an additional finding at the end.
+    public DoctorReport before(CheckFinding last) {
+        var all = new ArrayList<>(findings);
+        all.add(last);
+        return new DoctorReport(all);
+    }
+
     /// Whether no check failed; warnings and undecided checks do not matter.
     public boolean passed() {
         return count(Result.FAIL) == 0;
