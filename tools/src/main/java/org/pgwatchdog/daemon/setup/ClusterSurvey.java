@@ -17,9 +17,13 @@ record ClusterSurvey(List<Server> servers) {
     /// A login has a short time limit, which a busy host can miss.
     private static final int ATTEMPTS = 3;
 
+    private static final String INVALID_PASSWORD = "28P01";
+
     enum Response {
         PRIMARY,
         STANDBY,
+        /// The server does not know the password, because the key is wrong or the server is not a copy of the primary yet.
+        WRONG_PASSWORD,
         REFUSAL,
         NONE
     }
@@ -44,12 +48,17 @@ record ClusterSurvey(List<Server> servers) {
             } catch (SessionException failed) {
                 if (!failed.isTimeout() || attempt == ATTEMPTS) {
                     return new Server(
-                            host,
-                            failed.kind() == FailureKind.REFUSES ? Response.REFUSAL : Response.NONE,
-                            String.valueOf(failed.getMessage()));
+                            host, responseOf(failed), String.valueOf(failed.getMessage()));
                 }
             }
         }
+    }
+
+    private static Response responseOf(SessionException failed) {
+        if (failed.sqlState().filter(INVALID_PASSWORD::equals).isPresent()) {
+            return Response.WRONG_PASSWORD;
+        }
+        return failed.kind() == FailureKind.REFUSES ? Response.REFUSAL : Response.NONE;
     }
 
     /// Refuses to create a cluster that already exists.
@@ -68,18 +77,26 @@ record ClusterSurvey(List<Server> servers) {
         }
     }
 
-    /// The host of the cluster's primary.
+    /// The host of the cluster's primary. If the primary accepts the password, a server that does not is on another new host,
+    /// which is still waiting for its base backup.
     ///
     /// @throws SetupRefusal if there is not exactly one primary, or if a running server does not accept this host
     String primary() throws SetupRefusal {
-        if (!with(Response.REFUSAL).isEmpty()) {
+        List<Server> primaries = with(Response.PRIMARY);
+        List<Server> refusing =
+                servers.stream()
+                        .filter(server ->
+                                server.response() == Response.REFUSAL
+                                        || (server.response() == Response.WRONG_PASSWORD
+                                                && primaries.isEmpty()))
+                        .toList();
+        if (!refusing.isEmpty()) {
             throw new SetupRefusal(
                     "PostgreSQL has refused the login of this host on "
-                            + described(with(Response.REFUSAL))
+                            + described(refusing)
                             + ". Check the key. If this host has a new name or address, first run setup on each"
                             + " existing host (docs/hosts.md)");
         }
-        List<Server> primaries = with(Response.PRIMARY);
         if (primaries.size() != 1) {
             throw new SetupRefusal(
                     "--join needs a running cluster with one primary, but "
@@ -111,7 +128,8 @@ record ClusterSurvey(List<Server> servers) {
                                 + switch (server.response()) {
                                     case PRIMARY -> " (primary)";
                                     case STANDBY -> " (standby)";
-                                    case REFUSAL, NONE -> " (" + server.error() + ")";
+                                    case WRONG_PASSWORD, REFUSAL, NONE ->
+                                            " (" + server.error() + ")";
                                 })
                 .collect(Collectors.joining(", "));
     }

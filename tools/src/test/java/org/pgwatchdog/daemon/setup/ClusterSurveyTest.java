@@ -31,6 +31,14 @@ class ClusterSurveyTest {
     }
 
     @Test
+    void hostJoinsWhileAnotherNewHostWaitsForItsBaseBackup() throws SetupRefusal {
+        Server empty = new Server("pg1", Response.WRONG_PASSWORD, "password authentication failed");
+
+        assertThat(survey(empty, PRIMARY).primary()).isEqualTo("pg2");
+        assertThatThrownBy(survey(empty, DOWN)::primary).hasMessageContaining("Check the key");
+    }
+
+    @Test
     void hostDoesNotJoinWithoutExactlyOnePrimary() {
         assertThatThrownBy(survey(STANDBY, DOWN)::primary)
                 .hasMessageContaining(
