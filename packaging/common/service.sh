@@ -49,7 +49,29 @@ free_postgresql() {
         rm -f "$file"
         rmdir "${file%/*}" 2>/dev/null || :
     done
+    primaries=$(sed -n 's/^\(primary\|former\|replaced\) //p' /var/lib/pgwatchdog/primary-fence.servers 2>/dev/null || :)
+    # Without these files, the guard process ends and the primary is no longer suspended anew.
     rm -f /var/lib/pgwatchdog/primary-fence.*
+    [ -n "$primaries" ] || return 0
+    sleep 1
+    printf '%s\n' "$primaries" | while read -r data; do release_primary "$data"; done
+}
+
+# A suspended primary is resumed if pgwatchdog has managed its synchronous standbys. If another server has replaced it, its
+# commits then wait, so that none is acknowledged and lost. The user postgres can write the list, so root sends no signal.
+release_primary() {
+    pid=$(runuser -u postgres -- head -n 1 "$1/postmaster.pid" 2>/dev/null) || pid=''
+    case $pid in '' | *[!0-9]*) return 0 ;; esac
+    grep -q '^State:.*stopped' "/proc/$pid/status" 2>/dev/null || return 0
+    resume="kill -CONT \$(cat /proc/$pid/task/$pid/children) $pid"
+    if [ -e "$1/pgwatchdog.synchronous" ] && runuser -u postgres -- sh -c "$resume"; then
+        echo "pgwatchdog had suspended the primary PostgreSQL server (process $pid), and has resumed it."
+        echo "Its commits wait while no synchronous standby is connected. If the cluster continues on other hosts, stop this server."
+    else
+        echo "pgwatchdog has left the primary PostgreSQL server (process $pid) SUSPENDED, because another server may have replaced it."
+        echo "If no other server is the primary, resume it with:  $resume"
+    fi
+    echo 'To keep it as a single server, see "Dissolve a cluster" in docs/hosts.md.'
 }
 
 # Whether "pgwatchdog setup" has changed this pgpool.conf: for relay mode, or for managed mode.
