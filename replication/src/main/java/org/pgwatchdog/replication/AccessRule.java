@@ -46,6 +46,11 @@ record AccessRule(String type, String databases, String users, String address, S
         }
     }
 
+    /// Whether it names physical replication, which the keyword `all` does not include.
+    boolean isForReplication() {
+        return List.of(databases.split(",", -1)).contains("replication");
+    }
+
     /// The rule as a line of the file.
     String line() {
         return Stream.of(type, databases, users, address, method)

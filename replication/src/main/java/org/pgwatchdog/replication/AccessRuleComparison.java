@@ -26,31 +26,42 @@ record AccessRuleComparison(String user, Set<InetAddress> hosts) {
                             "pg_hba.conf was not compared, because the rules of this host could not be read",
                             "compare the files yourself"));
         }
-        List<String> theirs = lines(primary.accessRules().get());
-        List<String> ours = lines(local.accessRules().get());
-        String file = local.value("hba_file");
+        return between(
+                ConfigurationCopy.HBA,
+                local.value("hba_file"),
+                lines(primary.accessRules().get()),
+                lines(local.accessRules().get()));
+    }
+
+    /// Compares the rules of one file.
+    ///
+    /// @param path the file on this host
+    static List<Difference> between(
+            String name, String path, List<String> theirs, List<String> ours) {
+        String reload =
+                ", and reload PostgreSQL; or run pgwatchdog database apply-rules on the host whose rules are right";
         List<Difference> found = new ArrayList<>();
         for (String line : theirs.stream().filter(one -> !ours.contains(one)).toList()) {
             found.add(
                     Difference.warning(
-                            "pg_hba.conf on this host lacks the primary's rule \"" + line + "\"",
-                            "add it to " + file + " at the same position, and reload PostgreSQL"));
+                            name + " on this host lacks the primary's rule \"" + line + "\"",
+                            "add it to " + path + " at the same position" + reload));
         }
         for (String line : ours.stream().filter(one -> !theirs.contains(one)).toList()) {
             found.add(
                     Difference.warning(
-                            "pg_hba.conf on this host has the rule \""
+                            name
+                                    + " on this host has the rule \""
                                     + line
                                     + "\", which the primary lacks",
-                            "remove it from "
-                                    + file
-                                    + " or add it on the primary, and reload PostgreSQL"));
+                            "remove it from " + path + " or add it on the primary" + reload));
         }
-        if (found.isEmpty() && !ours.equals(theirs)) {
+        if (found.isEmpty() && !ours.equals(theirs) && name.equals(ConfigurationCopy.HBA)) {
             found.add(
                     Difference.warning(
-                            "pg_hba.conf on this host has the primary's rules in a different order, and the first matching rule applies",
-                            "use the primary's order in " + file + ", and reload PostgreSQL"));
+                            name
+                                    + " on this host has the primary's rules in a different order, and the first matching rule applies",
+                            "use the primary's order in " + path + reload));
         }
         return found;
     }

@@ -139,7 +139,7 @@ final class ConfigurationCheck {
                 : new Trouble(
                         Trouble.Code.PENDING_RESTART,
                         "a change of " + String.join(", ", names) + " waits for a restart",
-                        "make the same change on every host, then run: pgwatchdog database restart");
+                        "make sure that every host has the change, then run: pgwatchdog database restart");
     }
 
     private static Trouble recoveryTarget(List<Line> lines) {

@@ -20,6 +20,11 @@ public record Difference(Severity severity, String text, String remedy) {
         text = text.replaceAll("\\p{Cntrl}+ *", " ");
     }
 
+    /// The parameter or file that differs. The text of such a difference begins with its name.
+    String subject() {
+        return text.replaceFirst(" .*", "");
+    }
+
     static Difference of(boolean isError, String text, String remedy) {
         return new Difference(isError ? Severity.ERROR : Severity.WARNING, text, remedy);
     }

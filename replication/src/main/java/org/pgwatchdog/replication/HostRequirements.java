@@ -200,7 +200,11 @@ final class HostRequirements {
         List<Difference> found = new ArrayList<>();
         for (String parameter : PRELOADS) {
             for (String library : libraries(settings.primary().value(parameter))) {
-                if (!isInstalled(library, libdir, settings)) {
+                if (!isInstalled(
+                        library,
+                        libdir,
+                        settings.standbyValue("dynamic_library_path"),
+                        Path.of(settings.local().value("data_directory")))) {
                     boolean isLoaded =
                             libraries(settings.standbyValue(parameter)).contains(library);
                     found.add(
@@ -221,7 +225,7 @@ final class HostRequirements {
         return found;
     }
 
-    private static List<String> libraries(String setting) {
+    static List<String> libraries(String setting) {
         return Stream.of(setting.split(",", -1))
                 .map(name -> name.strip().replace("\"", ""))
                 .filter(name -> !name.isEmpty())
@@ -229,13 +233,13 @@ final class HostRequirements {
     }
 
     /// Searches as PostgreSQL does; see "Dynamic Loading" in its manual.
-    private static boolean isInstalled(String library, String libdir, SettingComparison settings) {
+    /// @param path `dynamic_library_path`
+    static boolean isInstalled(String library, String libdir, String path, Path data) {
         Stream<String> candidates =
                 library.contains("/")
                         ? Stream.of(library)
-                        : Stream.of(settings.standbyValue("dynamic_library_path").split(":", -1))
+                        : Stream.of(path.split(":", -1))
                                 .map(directory -> directory + "/" + library);
-        Path data = Path.of(settings.local().value("data_directory"));
         return candidates
                 .map(name -> name.replace("$libdir", libdir))
                 .flatMap(name -> Stream.of(name, name + ".so"))

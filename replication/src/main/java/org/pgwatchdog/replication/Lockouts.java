@@ -56,6 +56,33 @@ public final class Lockouts {
         }
     }
 
+    /// Whether `first` rejects the logins that `second` is meant to admit, with and without TLS.
+    static boolean shadows(AccessRule first, AccessRule second) {
+        boolean replication = second.databases().equals("replication");
+        return first.type().equals("host")
+                && first.method().equals("reject")
+                && (!replication || first.isForReplication())
+                && base(second.address())
+                        .map(from ->
+                                new Attempt(second.users(), List.of(), second.databases(), from))
+                        .filter(login -> match(first, login, false) == Match.YES)
+                        .isPresent();
+    }
+
+    /// Whether these rules can admit the login. Where that depends on a host name or on a list, it is assumed that they do.
+    ///
+    /// @param usable whether the client can log in with a method
+    static boolean mayAdmit(Rules rules, Attempt login, Predicate<String> usable) {
+        for (AccessRule rule : rules.lines()) {
+            boolean applies = !login.database().equals("replication") || rule.isForReplication();
+            Match match = applies ? match(rule, login, rules.tls()) : Match.NO;
+            if (match == Match.YES || (match == Match.PERHAPS && usable.test(rule.method()))) {
+                return usable.test(rule.method());
+            }
+        }
+        return false;
+    }
+
     private enum Match {
         NO,
         PERHAPS,

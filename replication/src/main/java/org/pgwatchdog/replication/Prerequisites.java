@@ -312,22 +312,22 @@ public final class Prerequisites {
         return rules;
     }
 
-    /// The SQL expression for whether a line of pg_hba.conf is meant for that login. Only a login tells whether it succeeds.
-    ///
-    /// The lines after `host all USER all reject` for `replication_user` do not count, because they are for other clients.
+    /// The SQL expression for whether a line of pg_hba.conf is meant for that login, and no earlier line rejects it. Only a
+    /// login tells whether it succeeds.
     private String admits(String database, String user, String host, String address) {
         return """
-        EXISTS (SELECT FROM pg_hba_file_rules WHERE type LIKE 'host%%' AND auth_method <> 'reject' AND %s
-          AND user_name && ARRAY['all', %s] AND CASE WHEN netmask IS NULL THEN address IN ('all', 'samenet', %s)
-            WHEN family(netmask::inet) = family(%4$s) THEN (%4$s & netmask::inet) = (address::inet & netmask::inet) END
-          AND ('replication' = ANY (database) OR line_number < ALL (SELECT line_number FROM pg_hba_file_rules
-            WHERE type = 'host' AND database = '{all}' AND user_name = ARRAY[%5$s] AND address = 'all' AND auth_method = 'reject')))\
+        (WITH matching AS (SELECT * FROM pg_hba_file_rules WHERE type LIKE 'host%%' AND %s
+            AND CASE WHEN netmask IS NULL THEN address IN ('all', 'samenet', %s)
+              WHEN family(netmask::inet) = family(%3$s) THEN (%3$s & netmask::inet) = (address::inet & netmask::inet) END)
+          SELECT EXISTS (SELECT FROM matching WHERE auth_method <> 'reject' AND user_name && ARRAY['all', %4$s]
+            AND line_number < ALL (SELECT line_number FROM matching
+              WHERE type = 'host' AND auth_method = 'reject' AND user_name && ARRAY['all', %5$s])))\
         """
                 .formatted(
                         database,
-                        Sql.literal(user),
                         Sql.literal(host),
                         Sql.literal(address) + "::inet",
+                        Sql.literal(user),
                         Sql.literal(plan.user()));
     }
 

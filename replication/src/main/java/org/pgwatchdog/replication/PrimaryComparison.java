@@ -71,9 +71,11 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
         TimeLimit time = new TimeLimit(limit);
         Member primary = findPrimary(plan, backend, new TimeLimit(limit.dividedBy(3)));
         ServerProfile theirs;
+        Optional<ConfigurationCopy> files;
         HostRequirements requirements;
         try (Sql sql = session(plan, primary, ReplicationPlan.DATABASE)) {
             theirs = ServerProfile.read(source(sql));
+            files = ConfigurationCopy.stored(source(sql));
             requirements = new HostRequirements(source(sql));
         }
         List<Difference> found =
@@ -93,13 +95,23 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
             return new PrimaryComparison(primary, found);
         }
         readDatabases(plan, primary, requirements, time).ifPresent(found::add);
-        SettingComparison settings = new SettingComparison(theirs, ours, planned);
-        found.addAll(requirements.missingSoftware(local, settings));
-        found.addAll(settings.differences());
-        found.addAll(
-                new AccessRuleComparison(plan.user(), addresses(plan))
-                        .between(theirs, ours.withRules(plannedRules)));
+        var pair = ConfigurationPair.of(theirs, ours, files, ConfigurationCopy.ofFiles(local));
+        found.addAll(requirements.missingSoftware(local, pair.settings(planned)));
+        found.addAll(pair.settingDifferences(planned));
+        found.addAll(pair.ruleDifferences(plan, plannedRules));
+        pair.gap().ifPresent(found::add);
         return new PrimaryComparison(primary, found);
+    }
+
+    /// The same comparison for a host that is about to get the primary's pg_hba.conf and pg_ident.conf.
+    public PrimaryComparison withoutRules() {
+        return new PrimaryComparison(
+                primary,
+                differences.stream()
+                        .filter(one ->
+                                !List.of(ConfigurationCopy.HBA, ConfigurationCopy.IDENT)
+                                        .contains(one.subject()))
+                        .toList());
     }
 
     /// Whether the base backup or the standby would fail.
@@ -117,7 +129,7 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
 
     /// A new server that waits for its base backup is not in recovery either, but it lacks the role. The first login of a
     /// process can miss its time limit on a busy host, so it is repeated.
-    private static Member findPrimary(ReplicationPlan plan, int backend, TimeLimit time)
+    static Member findPrimary(ReplicationPlan plan, int backend, TimeLimit time)
             throws IOException {
         List<Member> others =
                 plan.members().stream().filter(one -> one.backend() != backend).toList();

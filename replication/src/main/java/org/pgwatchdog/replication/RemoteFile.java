@@ -15,6 +15,12 @@ public final class RemoteFile {
 
     private RemoteFile() {}
 
+    /// The query for the content of the file in hexadecimal. It returns no row if the file does not exist.
+    static String query(String name) {
+        return "SELECT encode(bytes, 'hex') FROM pg_read_binary_file(%s, 0, %d, true) AS bytes WHERE bytes IS NOT NULL"
+                .formatted(Sql.literal(name), BYTES_MAX);
+    }
+
     /// Logs in as `user` and reads the file. Blocks for a few seconds at most.
     ///
     /// @return its bytes as Latin-1 characters; empty if it does not exist
@@ -25,11 +31,8 @@ public final class RemoteFile {
         LoginTarget login =
                 new LoginTarget(
                         host, port, ReplicationPlan.DATABASE, user, password, "pgwatchdog_setup");
-        String query =
-                "SELECT encode(bytes, 'hex') FROM pg_read_binary_file(%s, 0, %d, true) AS bytes WHERE bytes IS NOT NULL"
-                        .formatted(Sql.literal(name), BYTES_MAX);
         try (Sql sql = new Sql(() -> List.of(login), false)) {
-            return sql.ask(query).stream()
+            return sql.ask(query(name)).stream()
                     .findFirst()
                     .map(row -> HexFormat.of().parseHex(row.getFirst()))
                     .map(bytes -> new String(bytes, StandardCharsets.ISO_8859_1));

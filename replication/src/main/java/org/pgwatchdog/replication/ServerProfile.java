@@ -31,7 +31,7 @@ record ServerProfile(
     /// runs first, and undoes the session's own settings until the end of the statement, so that these are compared, too.
     private static final String SETTINGS =
             """
-            SELECT name, regexp_replace(coalesce(reset_val, ''), '[[:cntrl:]]', ' ', 'g'), coalesce(unit, ''),
+            SELECT lower(name), regexp_replace(coalesce(reset_val, ''), '[[:cntrl:]]', ' ', 'g'), coalesce(unit, ''),
               CASE WHEN source NOT IN ('configuration file', 'command line') THEN 'DEFAULT'
                 WHEN sourcefile LIKE '%/postgresql.auto.conf' THEN 'ALTER_SYSTEM' ELSE 'FILE' END,
               (context = 'postmaster')::int, pending_restart::int
@@ -89,6 +89,10 @@ record ServerProfile(
             String value, String unit, Origin origin, boolean needsRestart, boolean isPending) {
         private static final List<String> SIZES = List.of("B", "kB", "MB", "GB", "TB");
 
+        Setting from(Origin other) {
+            return new Setting(value, unit, other, needsRestart, isPending);
+        }
+
         /// The value as an operator would write it, such as `128MB`.
         String text() {
             if (!value.matches("[1-9][0-9]{0,14}")) {
@@ -140,6 +144,10 @@ record ServerProfile(
         return rows.stream().allMatch(row -> row.getLast().equals(count))
                 ? Optional.of(rows.stream().map(AccessRule::of).toList())
                 : Optional.empty();
+    }
+
+    ServerProfile with(Map<String, Setting> otherSettings) {
+        return new ServerProfile(version, systemId, otherSettings, accessRules);
     }
 
     /// The same server with these further lines in its pg_hba.conf.

@@ -26,10 +26,13 @@ import org.pgwatchdog.replication.rules.HostFinding.Step;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble.Code;
 import org.pgwatchdog.session.SessionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Checks whether a PostgreSQL server of this host could become the primary, and whether it could follow each of the others.
 /// Changes nothing. Blocks, with a limit. [#check] must not be called by two threads at once.
 public final class ServerReadiness {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerReadiness.class);
     private static final String PROBE_NAME = "pgwatchdog_readiness";
 
     /// The comparison logs in to every database of the primary, so its result is used for this long unless something changes.
@@ -56,6 +59,7 @@ public final class ServerReadiness {
     private final Source session;
     private final int backend;
     private final AtomicLong lastReload = new AtomicLong();
+    private volatile long storedReload;
     private volatile boolean superuser;
     private List<HostFinding> differences = List.of();
     private TimeLimit compared = new TimeLimit(Duration.ZERO);
@@ -88,6 +92,7 @@ public final class ServerReadiness {
             long renewed = state.get(2).isEmpty() ? 0 : certificate(state).toFile().lastModified();
             // A new session has the time of the postmaster, which reloads before its children.
             long reloaded = lastReload.accumulateAndGet(Long.parseLong(state.getLast()), Math::max);
+            storeConfiguration(reloaded);
             return List.of(
                             state.subList(2, state.size() - 1),
                             reloaded,
@@ -97,6 +102,18 @@ public final class ServerReadiness {
                     .toString();
         } catch (IOException _) {
             return "no answer";
+        }
+    }
+
+    /// Renews the [ConfigurationCopy] after a reload, before the other hosts learn from the fingerprint that they must compare again.
+    private void storeConfiguration(long reloaded) {
+        try {
+            if (storedReload != reloaded) {
+                ConfigurationCopy.ofFiles(owner()).storeIn(server);
+                storedReload = reloaded;
+            }
+        } catch (IOException e) {
+            LOG.debug("could not store the configuration of backend {}", backend, e);
         }
     }
 

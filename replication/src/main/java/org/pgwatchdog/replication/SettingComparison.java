@@ -25,13 +25,13 @@ record SettingComparison(ServerProfile primary, ServerProfile local, Map<String,
                             + "|restore_command|archive_cleanup_command"
                             + "|synchronous_standby_names|synchronized_standby_slots");
 
-    /// Their values are never shown. A shell command can contain a password, and often names its host.
-    private static final Pattern CONFIDENTIAL =
-            Pattern.compile(
-                    "(?i).*(_command|conninfo)|.*\\..*(pass|secret|key|token|salt|url|dsn).*");
-
     private static final Pattern ALL_ADDRESSES =
             Pattern.compile("(.*,)? *(\\*|0\\.0\\.0\\.0|::) *(,.*)?");
+
+    /// Whether this parameter describes a host or is managed by pgwatchdog, so that it is neither compared nor distributed.
+    static boolean belongsToHost(String name) {
+        return OF_HOST.matcher(name).matches();
+    }
 
     /// Whether the server of this host is yet to be replaced by its first base backup.
     boolean awaitsCopy() {
@@ -46,7 +46,7 @@ record SettingComparison(ServerProfile primary, ServerProfile local, Map<String,
 
     /// The value that the standby has, or will have.
     String standbyValue(String name) {
-        return (isCopied(name) ? primary : local).value(name);
+        return isCopied(name) ? primary.value(name) : planned.getOrDefault(name, local.value(name));
     }
 
     List<Difference> differences() {
@@ -86,7 +86,7 @@ record SettingComparison(ServerProfile primary, ServerProfile local, Map<String,
     }
 
     private Optional<Difference> compare(String name, Setting theirs) {
-        if (OF_HOST.matcher(name).matches()) {
+        if (belongsToHost(name)) {
             return Optional.empty();
         }
         Setting ours = local.settings().get(name);
@@ -123,8 +123,8 @@ record SettingComparison(ServerProfile primary, ServerProfile local, Map<String,
                 || text.equals(theirs.text())) {
             return Optional.empty();
         }
-        if (CONFIDENTIAL.matcher(name).matches()) {
-            return ofConfidential(name, theirs, ours);
+        if (Confidential.isParameter(name)) {
+            return Optional.of(ofConfidential(name, theirs, ours));
         }
         return Optional.of(
                 Difference.warning(
@@ -133,17 +133,19 @@ record SettingComparison(ServerProfile primary, ServerProfile local, Map<String,
                         assign(name, theirs)));
     }
 
-    private Optional<Difference> ofConfidential(String name, Setting theirs, Setting ours) {
+    private Difference ofConfidential(String name, Setting theirs, Setting ours) {
         if (theirs.value().isEmpty() == ours.value().isEmpty()) {
-            return Optional.empty();
+            return Difference.warning(
+                    name + " has another value on this host than on the primary",
+                    "use the same value on both hosts, or add the name to "
+                            + ConfigurationCopy.INTENDED);
         }
-        return Optional.of(
-                Difference.warning(
-                        name
-                                + (ours.value().isEmpty()
-                                        ? " is set on the primary, but not on this host"
-                                        : " is set on this host, but not on the primary"),
-                        "set it on both hosts or on neither, and " + activation(theirs)));
+        return Difference.warning(
+                name
+                        + (ours.value().isEmpty()
+                                ? " is set on the primary, but not on this host"
+                                : " is set on this host, but not on the primary"),
+                "set it on both hosts or on neither, and " + activation(theirs));
     }
 
     private String assign(String name, Setting theirs) {

@@ -51,7 +51,7 @@ final class StatusQueries {
     private static final String SEGMENTS = "FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'";
 
     /// The parameters that should be equal on all servers.
-    private static final List<String> SETTINGS =
+    static final List<String> SETTINGS =
             Stream.concat(
                             Details.LIMITS.stream(),
                             Stream.of(

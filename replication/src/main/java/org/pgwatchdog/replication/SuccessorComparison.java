@@ -7,8 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.replication.ServerProfile.Source;
@@ -31,13 +29,6 @@ record SuccessorComparison(
     /// After this time, no further database of the primary is read.
     private static final Duration DATABASES_MAX = Duration.ofSeconds(3);
 
-    /// The parameters that change the results of queries, or the archive. Others may be tuned for each host.
-    private static final Pattern NOTICEABLE =
-            Pattern.compile(
-                    "(?i)default_(transaction_(isolation|deferrable)|tablespace|text_search_config)|intervalstyle"
-                            + "|idle_.*session_timeout|standard_conforming_strings|bytea_output|row_security"
-                            + "|lc_(monetary|numeric|time)|ssl|archive_(mode|command|library)|session_(preload_libraries|replication_role)");
-
     private static final String USERS =
             """
             SELECT rolname, (SELECT string_agg(g.rolname, ',') FROM pg_roles g WHERE pg_has_role(r.oid, g.oid, 'MEMBER'))
@@ -56,7 +47,13 @@ record SuccessorComparison(
             ServerProfile theirs = ServerProfile.read(remote);
             ServerProfile ours = ServerProfile.read(owner);
             HostRequirements needs = new HostRequirements(remote);
-            List<HostFinding> found = new ArrayList<>(access(theirs, ours, needs.databases()));
+            var pair =
+                    ConfigurationPair.of(
+                            theirs,
+                            ours,
+                            ConfigurationCopy.stored(remote),
+                            ConfigurationCopy.ofFiles(owner));
+            List<HostFinding> found = new ArrayList<>(access(pair, needs.databases()));
             Optional<Difference> unread =
                     PrimaryComparison.readDatabases(
                             plan, primary, needs, new TimeLimit(DATABASES_MAX));
@@ -69,7 +66,7 @@ record SuccessorComparison(
                                         unread.get().text(),
                                         "install the same extensions as on the primary's host")));
             }
-            SettingComparison settings = new SettingComparison(theirs, ours, Map.of());
+            SettingComparison settings = pair.settings(Map.of());
             List<Difference> extensions = needs.missingExtensions(local, theirs.version());
             List<Difference> missing = new ArrayList<>(needs.missingSoftware(owner, settings));
             missing.addAll(needs.unusableDirectories(data, theirs.version()));
@@ -78,39 +75,57 @@ record SuccessorComparison(
                         one.severity() == Difference.Severity.ERROR || extensions.contains(one);
                 found.add(finding(fails ? Result.FAILS : Result.WARNS, Code.HOST_DIFFERS, one));
             }
-            new SettingComparison(noticeable(theirs), ours, Map.of())
-                    .differences()
-                    .forEach(one -> found.add(finding(Result.WARNS, Code.SETTINGS_DIFFER, one)));
+            // Each report of a server has the parameters on which replication depends, so the
+            // forecast compares those itself.
+            pair.settingDifferences(Map.of()).stream()
+                    .filter(one -> !StatusQueries.SETTINGS.contains(one.subject()))
+                    .forEach(one ->
+                            found.add(
+                                    finding(
+                                            Result.WARNS,
+                                            Code.SETTINGS_DIFFER,
+                                            withCommand(one, pair))));
             return found;
         }
     }
 
-    private static ServerProfile noticeable(ServerProfile all) {
-        Map<String, ServerProfile.Setting> some = new TreeMap<>(all.settings());
-        some.keySet().removeIf(NOTICEABLE.asMatchPredicate().negate());
-        return new ServerProfile(all.version(), all.systemId(), some, all.accessRules());
+    /// Replaces the advice for one host by the command that changes all servers, where that command applies.
+    private static Difference withCommand(Difference difference, ConfigurationPair pair) {
+        String name = difference.subject();
+        ServerProfile.Setting wanted = pair.primary().settings().get(name);
+        if (wanted == null
+                || Confidential.isParameter(name)
+                || HarmfulValues.objectionToParameter(name).isPresent()) {
+            return difference;
+        }
+        return Difference.warning(
+                difference.text(),
+                "to use the primary's value everywhere, run: pgwatchdog database set %s '%s'"
+                        .formatted(name, wanted.text().replace("'", "'\\''")));
     }
 
     /// The primary's rules are not needed if this server accepts everybody.
-    private List<HostFinding> access(
-            ServerProfile theirs, ServerProfile ours, List<String> databases) throws IOException {
+    private List<HostFinding> access(ConfigurationPair pair, List<String> databases)
+            throws IOException {
+        ServerProfile theirs = pair.primary();
+        ServerProfile ours = pair.local();
         Lockouts.Rules reference = rules(theirs, EVERYBODY);
         Lockouts.Rules own = rules(ours, List.of());
-        if (reference.equals(own)) {
-            return List.of();
-        }
-        Optional<Lockouts.Attempt> refused = Lockouts.find(reference, own, logins(databases));
-        Stream<Difference> differences =
-                new AccessRuleComparison(plan.user(), PrimaryComparison.addresses(plan))
-                        .between(theirs, ours).stream().limit(1);
-        if (theirs.accessRules().isEmpty() || ours.accessRules().isEmpty()) {
-            return differences
-                    .filter(_ -> refused.isPresent())
-                    .map(one -> finding(Result.UNCHECKED, Code.NOT_CHECKED, one))
+        Optional<Lockouts.Attempt> refused =
+                reference.equals(own)
+                        ? Optional.empty()
+                        : Lockouts.find(reference, own, logins(databases));
+        if (refused.isEmpty()) {
+            return pair.ruleDifferences(plan, List.of()).stream()
+                    .filter(one -> one.severity() != Difference.Severity.NOT_COMPARED)
+                    .map(one -> finding(Result.WARNS, Code.HOST_DIFFERS, one))
                     .toList();
         }
-        if (refused.isEmpty()) {
-            return differences.map(one -> finding(Result.WARNS, Code.HOST_DIFFERS, one)).toList();
+        if (theirs.accessRules().isEmpty() || ours.accessRules().isEmpty()) {
+            return new AccessRuleComparison(plan.user(), PrimaryComparison.addresses(plan))
+                    .between(theirs, ours).stream()
+                            .map(one -> finding(Result.UNCHECKED, Code.NOT_CHECKED, one))
+                            .toList();
         }
         return List.of(
                 HostFinding.fails(

@@ -72,7 +72,11 @@ class ConfigurationComparisonTest {
 
     @Test
     void valuesThatMayContainAPasswordAreNotShown() {
-        assertThat(beforeCopy("archive_command", file("copy a"), file("copy b"))).isEmpty();
+        assertThat(compare("archive_command", file("copy a"), file("copy b"), "new", Map.of()))
+                .singleElement()
+                .asString()
+                .contains("archive_command")
+                .doesNotContain("copy a", "copy b");
         assertThat(compare("vault.api_key", file("hidden"), file(""), "new", Map.of()))
                 .singleElement()
                 .asString()

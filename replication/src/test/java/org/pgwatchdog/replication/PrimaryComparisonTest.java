@@ -18,9 +18,12 @@ class PrimaryComparisonTest {
     void equalServersDoNotDifferBeforeOrAfterTheBaseBackup() throws Exception {
         try (Trio trio = new Trio()) {
             assertThat(differences(trio))
-                    .singleElement()
-                    .asString()
-                    .startsWith("NOT_COMPARED pg_hba.conf was not compared");
+                    .satisfiesExactly(
+                            one ->
+                                    assertThat(one)
+                                            .startsWith(
+                                                    "NOT_COMPARED pg_hba.conf was not compared"),
+                            one -> assertThat(one).startsWith("NOT_COMPARED timezone, "));
             assertThatIOException()
                     .isThrownBy(() -> compare(trio, 0))
                     .withMessageContaining("no other backend answers as a primary");
@@ -30,6 +33,7 @@ class PrimaryComparisonTest {
             assertThat(trio.prerequisites(2).ofComparison()).isEmpty();
             trio.sh("cp d1/pg_hba.conf d2");
             allowComparison(trio);
+            ConfigurationCopy.store(trio.server(0));
             assertThat(trio.prerequisites(0).ofComparison()).isEmpty();
             assertThat(differences(trio)).isEmpty();
 
@@ -93,7 +97,8 @@ class PrimaryComparisonTest {
                             one ->
                                     assertThat(one)
                                             .matches(
-                                                    "NOT_COMPARED .* were not compared: closed .*"));
+                                                    "NOT_COMPARED .* were not compared: closed .*"),
+                            one -> assertThat(one).startsWith("NOT_COMPARED timezone, "));
 
             trio.stop(1, "fast");
             assertThat(differences(trio))

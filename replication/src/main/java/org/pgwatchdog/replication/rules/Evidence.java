@@ -278,7 +278,13 @@ public record Evidence(
             for (HostFinding finding : host.findings()) {
                 Forecast.Warning one = warning(host, finding);
                 distinct.putIfAbsent(
-                        List.of(one.backend(), one.trouble().code(), one.trouble().remedy()), one);
+                        List.of(
+                                one.backend(),
+                                one.trouble().code(),
+                                one.difference().isPresent()
+                                        ? one.trouble().cause()
+                                        : one.trouble().remedy()),
+                        one);
             }
         }
         return distinct.values();

@@ -1,6 +1,9 @@
 package org.pgwatchdog.replication.rules;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// What an automatic failover would do if the primary's host were lost now.
@@ -24,7 +27,19 @@ public record Forecast(
     public static final String PENDING = "the nodes have not finished checking their hosts";
 
     /// A problem of one backend.
-    public record Warning(int backend, Trouble trouble) {}
+    public record Warning(int backend, Trouble trouble) {
+        private static final Pattern DIFFERENCE =
+                Pattern.compile("([a-z][\\w.]*) (?:is|has|on) .* primary.*");
+
+        /// The parameter or file in which the backend differs from the primary; empty for any other warning.
+        public Optional<String> difference() {
+            Matcher text = DIFFERENCE.matcher(trouble.cause());
+            boolean differs =
+                    trouble.code() == Trouble.Code.SETTINGS_DIFFER
+                            || trouble.code() == Trouble.Code.HOST_DIFFERS;
+            return differs && text.matches() ? Optional.of(text.group(1)) : Optional.empty();
+        }
+    }
 
     public Forecast {
         warnings = List.copyOf(warnings);

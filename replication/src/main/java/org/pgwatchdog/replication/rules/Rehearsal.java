@@ -204,34 +204,34 @@ public final class Rehearsal {
                                         + " = 0 on all nodes"));
             }
             primary.filter(_ -> one.is(State.STANDBY))
-                    .flatMap(it -> differences(one, it))
-                    .ifPresent(troubles::add);
+                    .ifPresent(it -> troubles.addAll(differences(one, it)));
             troubles.forEach(it -> warnings.add(new Forecast.Warning(one.backend(), it)));
         }
         primary.ifPresent(it -> warnings.addAll(LogicalSlots.risks(it, reports)));
         return warnings;
     }
 
-    private static Optional<Trouble> differences(Report standby, Report primary) {
+    private static List<Trouble> differences(Report standby, Report primary) {
         List<String> found = new ArrayList<>();
         standby.details()
                 .settings()
                 .forEach((name, value) -> {
                     String wanted = primary.details().settings().getOrDefault(name, value);
                     if (!wanted.equals(value)) {
-                        found.add("%s is '%s' here and '%s' there".formatted(name, value, wanted));
+                        found.add(
+                                "%s is '%s' here and '%s' on the primary"
+                                        .formatted(name, value, wanted));
                     }
                 });
         if (DataLoss.requiresStandbys(primary) && standby.server().synchronousNames().isBlank()) {
-            found.add("synchronous_standby_names is empty here");
+            found.add("synchronous_standby_names is empty here, but not on the primary");
         }
-        return found.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
+        return found.stream()
+                .map(text ->
                         new Trouble(
                                 Trouble.Code.SETTINGS_DIFFER,
-                                "its settings differ from the primary's: "
-                                        + String.join(", ", found),
-                                "use the same values on all hosts"));
+                                text,
+                                "use the same value on all hosts"))
+                .toList();
     }
 }

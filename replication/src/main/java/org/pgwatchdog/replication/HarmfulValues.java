@@ -1,0 +1,160 @@
+package org.pgwatchdog.replication;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.pgwatchdog.replication.ServerProfile.Source;
+
+/// Finds the values that PostgreSQL's parser accepts, but with which the server would not start or could not be part of the cluster.
+///
+/// @param owner a superuser's sessions with the server of this host
+/// @param servers the number of servers in the cluster
+record HarmfulValues(Source owner, int servers) {
+    private static final Path MEMORY = Path.of("/proc/meminfo");
+    private static final int BLOCK_BYTES = 8192;
+
+    /// PostgreSQL checks these only when it loads its certificate, and does not start if that fails.
+    private static final Pattern TLS =
+            Pattern.compile("ssl|ssl_(?!prefer_server_ciphers|min_protocol_version).*");
+
+    private static final Map<String, String> NEEDED_BY_REPLICATION =
+            Map.of("wal_level", "minimal", "hot_standby", "off", "full_page_writes", "off");
+
+    /// Why this parameter cannot be set on all servers, whatever its value; empty if it can.
+    static Optional<String> objectionToParameter(String name) {
+        if (SettingComparison.belongsToHost(name)) {
+            return Optional.of(
+                    name
+                            + " belongs to one host or is managed by pgwatchdog, so it cannot be changed on all servers");
+        }
+        if (name.matches("include(_dir|_if_exists)?")) {
+            return Optional.of(name + " is not a parameter");
+        }
+        return TLS.matcher(name).matches()
+                ? Optional.of(
+                        name
+                                + " cannot be validated in advance, and a wrong value keeps PostgreSQL from starting; change it on one host at a time")
+                : Optional.empty();
+    }
+
+    /// Why the server must not get this value; empty if it may.
+    ///
+    /// @param value in the parameter's base unit
+    Optional<String> objectionTo(String name, String value) throws IOException {
+        if (current("allow_alter_system").equals("off")) {
+            return Optional.of(
+                    "allow_alter_system is off, so another tool manages the configuration of this server");
+        }
+        if (value.equals(NEEDED_BY_REPLICATION.get(name))
+                || (name.equals("wal_log_hints")
+                        && value.equals("off")
+                        && current("data_checksums").equals("off"))) {
+            return Optional.of(
+                    "the standbys or pg_rewind would not work with " + name + " = " + value);
+        }
+        return switch (name) {
+            case "max_wal_senders", "max_replication_slots" ->
+                    Optional.of(
+                                    name
+                                            + " must be at least "
+                                            + (servers + 2)
+                                            + " for the standbys and a base backup")
+                            .filter(_ -> Long.parseLong(value) < servers + 2);
+            case "max_connections", "superuser_reserved_connections", "reserved_connections" ->
+                    ofConnections(name, value);
+            case "shared_buffers", "wal_buffers", "huge_pages" -> ofMemory(name, value);
+            case "shared_preload_libraries",
+                    "session_preload_libraries",
+                    "local_preload_libraries",
+                    "archive_library" ->
+                    missingLibrary(name, value)
+                            .map(library ->
+                                    "the library " + library + " is not installed on this host");
+            default -> Optional.empty();
+        };
+    }
+
+    private Optional<String> ofConnections(String name, String value) throws IOException {
+        long free = 0;
+        for (String one :
+                List.of(
+                        "max_connections",
+                        "superuser_reserved_connections",
+                        "reserved_connections")) {
+            long count = Long.parseLong("0" + (one.equals(name) ? value : configured(one)));
+            free += one.equals("max_connections") ? count : -count;
+        }
+        // Each node keeps a session for its health check, and Pgpool-II opens another one.
+        return free > 2L * servers
+                ? Optional.empty()
+                : Optional.of(
+                        "max_connections would leave no connections beyond the reserved ones and those of the health checks");
+    }
+
+    /// Why this host cannot provide the memory; empty if it can.
+    static Optional<String> ofMemory(String name, String value) {
+        if (name.equals("huge_pages")) {
+            return Optional.of(
+                            "huge_pages = on needs huge pages, but this host has none (vm.nr_hugepages)")
+                    .filter(_ -> value.equals("on"))
+                    .filter(_ -> memory("HugePages_Total") == 0);
+        }
+        long total = memory("MemTotal");
+        return name.matches("(shared|wal)_buffers")
+                        && total > 0
+                        && Long.parseLong(value) * BLOCK_BYTES > total * 1024 * 9 / 10
+                ? Optional.of(name + " would need more than 90 % of this host's memory")
+                : Optional.empty();
+    }
+
+    /// A number from `/proc/meminfo`; negative if it cannot be read.
+    private static long memory(String key) {
+        try {
+            return Files.readAllLines(MEMORY).stream()
+                    .filter(line -> line.startsWith(key + ":"))
+                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+                    .findFirst()
+                    .orElse(-1);
+        } catch (IOException _) {
+            return -1;
+        }
+    }
+
+    private Optional<String> missingLibrary(String name, String value) throws IOException {
+        String libdir =
+                owner.row(2, "SELECT setting, 1 FROM pg_config WHERE name = 'PKGLIBDIR'")
+                        .getFirst();
+        String path =
+                name.startsWith("local_") ? "$libdir/plugins" : current("dynamic_library_path");
+        Path data = Path.of(current("data_directory"));
+        return HostRequirements.libraries(value).stream()
+                .filter(library -> !HostRequirements.isInstalled(library, libdir, path, data))
+                .findFirst();
+    }
+
+    /// Empty if this version of PostgreSQL lacks the parameter.
+    private String current(String name) throws IOException {
+        return owner.row(
+                        2,
+                        "SELECT 1, coalesce(current_setting(%s, true), '')"
+                                .formatted(Sql.literal(name)))
+                .getLast();
+    }
+
+    /// The number that the next start would use.
+    private String configured(String name) throws IOException {
+        String literal = Sql.literal(name);
+        return owner.row(
+                        2,
+                        "SELECT 1, coalesce((SELECT setting FROM pg_file_settings WHERE lower(name) = "
+                                + literal
+                                + " AND setting ~ '^[0-9]+$' ORDER BY seqno DESC LIMIT 1), current_setting("
+                                + literal
+                                + ", true), '')")
+                .getLast();
+    }
+}
