@@ -139,13 +139,24 @@ groups:
 
       # The delay leaves time for a planned change of settings on one host after the other.
       - alert: PgwatchdogFailoverWarning
-        expr: max by (job, backend, host, port, code) (pgwatchdog_failover_warning) == 1
+        expr: >-
+          max by (job, backend, host, port, code) (pgwatchdog_failover_warning) == 1
+          unless on (job, backend, code) pgwatchdog_configuration_difference
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "PostgreSQL {{ $labels.backend }} ({{ $labels.host }}:{{ $labels.port }}) has a problem that would affect a failover: {{ $labels.code }}"
           runbook: "`pgwatchdog status` names the cause and the remedy."
+
+      - alert: PgwatchdogConfigurationDiffers
+        expr: max by (job, backend, host, port, name) (pgwatchdog_configuration_difference) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "PostgreSQL {{ $labels.backend }} ({{ $labels.host }}:{{ $labels.port }}) differs from the primary in {{ $labels.name }}"
+          runbook: "`pgwatchdog status` shows the difference. Remove it with `pgwatchdog database set` or `apply-rules`, or mark it as intended."
 
       - alert: PgwatchdogNoPrimary
         expr: max by (job) (pgwatchdog_backend_primary) == -1

@@ -239,6 +239,16 @@ tests:
       - expr: count(ALERTS{alertname="PgwatchdogFailoverWarning", alertstate="firing", backend="1", code="pending-restart", severity="warning"})
         eval_time: 6m
         exp_samples: [{labels: '{}', value: 1}]
+  - name: a parameter differs for more than five minutes
+    interval: 5s
+    input_series:
+      - {series: 'pgwatchdog_failover_warning{instance="a", backend="1", host="db", port="5432", code="settings-differ"}', values: '1x80'}
+      - {series: 'pgwatchdog_configuration_difference{instance="a", backend="1", host="db", port="5432", code="settings-differ", name="timezone"}', values: '1x80'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="PgwatchdogFailoverWarning"})', eval_time: 6m, exp_samples: []}
+      - expr: count(ALERTS{alertname="PgwatchdogConfigurationDiffers", alertstate="firing", backend="1", name="timezone", severity="warning"})
+        eval_time: 6m
+        exp_samples: [{labels: '{}', value: 1}]
   - name: first one node and then all nodes find that clients are not served
     interval: 5s
     input_series:

@@ -88,6 +88,9 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
         /// Changes the key of the whole cluster; blocks.
         ControlAnswer changeKey(ControlRequest.ChangeKey request);
 
+        /// Changes the configuration of all PostgreSQL servers; blocks.
+        ControlAnswer configure(ControlRequest.Configure request);
+
         ControlAnswer reload();
 
         ControlAnswer dump();
@@ -135,6 +138,8 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
                     inBackground("database", () -> services.database(order));
             case ControlRequest.ChangeKey change ->
                     inBackground("change-key", () -> services.changeKey(change));
+            case ControlRequest.Configure change ->
+                    inBackground("configure", () -> services.configure(change));
             case ControlRequest.Dump _ -> inBackground("dump", services::dump);
             case ControlRequest.Notify(HookNotice notice) -> notice(notice);
         };

@@ -29,6 +29,8 @@ import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.bridge.BridgedPool;
 import org.pgwatchdog.daemon.bridge.DatabaseDriver;
+import org.pgwatchdog.daemon.configuration.ConfigurationOrders;
+import org.pgwatchdog.daemon.configuration.ConfigurationRollout;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.control.ControlServer;
@@ -123,6 +125,7 @@ public final class Daemon {
     private final ConfigReload reload;
     private final LocalKey localKey;
     private final KeyOrders orders;
+    private final ConfigurationOrders configuration;
     private final RecordMembers records;
     private final NodeBridge bridge;
     private final FencedDatabases databases;
@@ -160,7 +163,8 @@ public final class Daemon {
         this.suspects = new Suspects(this::clusterNow, notices, escalation::warmUp);
         this.localKey = localKeyOf(options);
         this.orders = new KeyOrders(this::peerOrders, localKey);
-        var addressOrders = new AddressOrders(orders);
+        this.configuration = new ConfigurationOrders(orders);
+        var addressOrders = new AddressOrders(configuration);
         var questions = new ReadinessOrders(addressOrders);
         this.records = new RecordMembers(settings, questions);
         var commands = new OperatorCommands();
@@ -404,6 +408,7 @@ public final class Daemon {
                             LifecheckStatus.STARTED,
                             "the life check runs"));
         }
+        bridge.replication().ifPresent(managed -> configuration.manage(managed.configurators()));
         readiness.start();
         orders.start();
         bridge.start();
@@ -736,6 +741,19 @@ public final class Daemon {
         public ControlAnswer changeKey(ControlRequest.ChangeKey request) {
             return CoreAnswers.await(clusterNow())
                     .map(now -> new KeyChange(settings, now, localKey, orders).run(request))
+                    .orElseGet(() -> ControlAnswer.failed("the node is stopping or overloaded"));
+        }
+
+        @Override
+        public ControlAnswer configure(ControlRequest.Configure request) {
+            ManagedReplication managed = bridge.replication().orElse(null);
+            if (managed == null) {
+                return ControlAnswer.failed("this command needs manage_replication = on");
+            }
+            return CoreAnswers.await(clusterNow())
+                    .map(now ->
+                            new ConfigurationRollout(settings, now, managed, configuration, notices)
+                                    .run(request))
                     .orElseGet(() -> ControlAnswer.failed("the node is stopping or overloaded"));
         }
 

@@ -110,6 +110,11 @@ class ControlHandlerTest {
         }
 
         @Override
+        public ControlAnswer configure(ControlRequest.Configure request) {
+            return ControlAnswer.failed("not used");
+        }
+
+        @Override
         public CompletableFuture<String> statusJson() {
             return CompletableFuture.completedFuture("{}");
         }

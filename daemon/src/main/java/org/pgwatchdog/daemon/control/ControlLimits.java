@@ -14,6 +14,9 @@ public final class ControlLimits {
     /// How long the client waits for a change of the key. The daemon continues after this time.
     public static final Duration KEY_CHANGE_TIMEOUT = Duration.ofMinutes(3);
 
+    /// How long the client waits for a change of the servers' configuration. The daemon continues after this time.
+    public static final Duration CONFIGURE_TIMEOUT = Duration.ofMinutes(5);
+
     /// Maximum time limit that a `doctor` request may set.
     public static final Duration DOCTOR_MAX = Duration.ofSeconds(30);
 

@@ -9,6 +9,7 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.failover.OrderJson;
 import org.pgwatchdog.daemon.json.JsonIn;
 import org.pgwatchdog.daemon.json.JsonOut;
+import org.pgwatchdog.replication.ConfigurationChange;
 import org.pgwatchdog.replication.Order;
 
 /// A request to the running daemon over the control socket.
@@ -90,6 +91,18 @@ public sealed interface ControlRequest {
         }
     }
 
+    /// Changes the configuration of all PostgreSQL servers. [#toString] reveals neither the key nor a value.
+    ///
+    /// @param key proves that the client may read the cluster's key
+    /// @param apply false to only check the change
+    record Configure(String key, ConfigurationChange change, boolean apply)
+            implements ControlRequest {
+        @Override
+        public String toString() {
+            return command();
+        }
+    }
+
     /// The value of the JSON key `command`.
     default String command() {
         return switch (this) {
@@ -108,6 +121,7 @@ public sealed interface ControlRequest {
             case Notify _ -> "notify";
             case Database _ -> "database";
             case ChangeKey _ -> "change-key";
+            case Configure _ -> "configure";
         };
     }
 
@@ -118,6 +132,7 @@ public sealed interface ControlRequest {
             case Recovery _ -> ControlLimits.RECOVERY_TIMEOUT.plus(ControlLimits.NOTICE_ALLOWANCE);
             case Database(Order order) -> order.kind().limit().plus(ControlLimits.ANSWER_TIMEOUT);
             case ChangeKey _ -> ControlLimits.KEY_CHANGE_TIMEOUT;
+            case Configure _ -> ControlLimits.CONFIGURE_TIMEOUT;
             case Doctor(_, _, Duration limit) -> limit.plus(ControlLimits.DOCTOR_ALLOWANCE);
             case Status _,
                     Stop _,
@@ -148,6 +163,12 @@ public sealed interface ControlRequest {
             case Database(Order order) -> json.put("order", OrderJson.of(order));
             case ChangeKey(String currentKey, Optional<String> newKey) ->
                     json.put("currentKey", currentKey).putIfPresent("newKey", newKey);
+            case Configure(String key, ConfigurationChange change, boolean apply) ->
+                    json.put("key", key)
+                            .put("kind", change.kind().name())
+                            .put("name", change.name())
+                            .put("value", change.value())
+                            .put("apply", apply);
             case Status _,
                     Stop _,
                     Reload _,
@@ -186,6 +207,14 @@ public sealed interface ControlRequest {
             case "database" -> new Database(OrderJson.order(json.object("order").members()));
             case "change-key" ->
                     new ChangeKey(json.text("currentKey"), json.optional("newKey", json::text));
+            case "configure" ->
+                    new Configure(
+                            json.text("key"),
+                            ConfigurationChange.of(
+                                    ConfigurationChange.Kind.valueOf(json.text("kind")),
+                                    json.text("name"),
+                                    json.text("value")),
+                            json.flag("apply"));
             case "notify" -> new Notify(HookNotice.of(json));
             default -> throw new IllegalArgumentException("unknown command \"" + command + "\"");
         };

@@ -22,11 +22,13 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.record.RecordMembers;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.ClusterLogins;
 import org.pgwatchdog.replication.EvidenceSource;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Replication;
 import org.pgwatchdog.replication.ReplicationPlan;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.ServerConfigurator;
 import org.pgwatchdog.replication.ServerReadiness;
 import org.pgwatchdog.replication.SlowServers;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -42,6 +44,7 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
     private final Replication replication;
     private final RolePassword password;
     private final Set<Integer> local;
+    private final List<ServerConfigurator> configurators;
 
     /// What it needs of its node.
     ///
@@ -67,6 +70,16 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
                 new Replication(plan, ReplicationWiring.limitsOf(settings), servers, cluster);
         this.password = new RolePassword(settings, plan, servers, cluster);
         this.local = Set.copyOf(servers.keySet());
+        var logins = new ClusterLogins(plan, DerivedLogins.checkUsers(settings.bridge()));
+        this.configurators =
+                servers.entrySet().stream()
+                        .map(one -> new ServerConfigurator(one.getKey(), one.getValue(), logins))
+                        .toList();
+    }
+
+    /// The objects that change the configuration of this host's servers.
+    public List<ServerConfigurator> configurators() {
+        return configurators;
     }
 
     /// This node's part in changing the password of `replication_user`.

@@ -289,6 +289,25 @@ public final class MetricsText {
                                 + label("code", ReplicationStatus.word(warning.trouble().code())))
                 .distinct()
                 .forEach(labels -> sample(labels, 1));
+        gauges(
+                "configuration_difference",
+                "1 for each parameter or file in which a standby differs from the primary.");
+        forecast.warnings().stream()
+                .flatMap(warning ->
+                        warning
+                                .difference()
+                                .map(name ->
+                                        labelsOf(warning.backend(), backends)
+                                                + ","
+                                                + label(
+                                                        "code",
+                                                        ReplicationStatus.word(
+                                                                warning.trouble().code()))
+                                                + ","
+                                                + label("name", name))
+                                .stream())
+                .distinct()
+                .forEach(labels -> sample(labels, 1));
     }
 
     private void peers(ClusterSnapshot cluster) {

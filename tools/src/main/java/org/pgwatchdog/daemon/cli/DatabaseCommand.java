@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
         name = "database",
         mixinStandardHelpOptions = true,
         description = {
-            "Manages the PostgreSQL servers: changes the primary, or returns a standby to service.",
+            "Manages the PostgreSQL servers: changes the primary or the configuration, or returns a standby to service.",
             "With manage_replication = on, the running daemons perform the operation, and you can"
                     + " run the command on any host. Otherwise the command performs the operation"
                     + " itself and must be run as the operating system user of PostgreSQL. It then"
@@ -27,7 +27,10 @@ import picocli.CommandLine.Parameters;
             DatabaseCommand.Leave.class,
             DatabaseCommand.Promote.class,
             DatabaseCommand.Follow.class,
-            DatabaseCommand.Copy.class
+            DatabaseCommand.Copy.class,
+            ConfigureCommand.Set.class,
+            ConfigureCommand.Reset.class,
+            ConfigureCommand.ApplyRules.class
         },
         footerHeading = "%nExamples:%n",
         footer = {
@@ -54,6 +57,11 @@ final class DatabaseCommand extends CommandGroup {
         @Option(names = "--to", paramLabel = "BACKEND", description = TO)
         private int successor = -1;
 
+        @Option(
+                names = "--yes",
+                description = "Do not ask before logical replication slots are lost.")
+        private boolean confirmed;
+
         @Override
         List<String> losses(Losses known) throws BadConfiguration {
             int primary = known.primary();
@@ -64,7 +72,9 @@ final class DatabaseCommand extends CommandGroup {
 
         @Override
         boolean isConfirmed(Losses known) {
-            return known.logicalSlots().isEmpty() || Terminal.confirms("Switch over anyway?");
+            return confirmed
+                    || known.logicalSlots().isEmpty()
+                    || Terminal.confirms("Switch over anyway?");
         }
 
         @Override
