@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.daemon.setup.AccessRequest;
 import org.pgwatchdog.daemon.setup.ReplicationRequest;
@@ -93,6 +94,12 @@ final class SetupCommand implements Callable<Integer> {
                             + " other hosts. This host's data directory is REPLACED by a base backup of"
                             + " that primary. Implies --edit-pgpool and --edit-postgresql.")
     private boolean joins;
+
+    @Option(
+            names = "--keep-configuration",
+            description =
+                    "With --join: keep this host's PostgreSQL parameters and access rules instead of copying the primary's.")
+    private boolean keepsConfiguration;
 
     @Option(
             names = "--asynchronous",
@@ -197,6 +204,11 @@ final class SetupCommand implements Callable<Integer> {
     private boolean isDryRun;
 
     @Option(
+            names = "--json",
+            description = "Print the result as JSON, for configuration tools (docs/automation.md).")
+    private boolean json;
+
+    @Option(
             names = "--root",
             paramLabel = "DIRECTORY",
             defaultValue = "/",
@@ -212,16 +224,26 @@ final class SetupCommand implements Callable<Integer> {
         var out = Objects.requireNonNull(spec).commandLine().getOut();
         SetupPlan plan;
         try {
-            plan = Setup.plan(request());
+            plan = Setup.plan(request(), isDryRun);
         } catch (SetupRefusal refusal) {
             throw new BadConfiguration(
                     refusal.lines().stream().map(line -> "pgwatchdog setup: " + line).toList());
         }
-        plan.report().forEach(out::println);
+        List<String> lines = new ArrayList<>();
+        Consumer<String> print = json ? lines::add : out::println;
+        plan.report().forEach(print);
         if (!isDryRun) {
-            plan.write().forEach(out::println);
+            plan.write().forEach(print);
         }
-        out.println("next: " + (isDryRun ? "the same without --dry-run" : plan.next()));
+        if (json) {
+            out.println(plan.toJson().put("dryRun", isDryRun).put("report", lines));
+        } else {
+            out.println(
+                    "next: "
+                            + (isDryRun && plan.changesHost()
+                                    ? "the same without --dry-run"
+                                    : plan.next()));
+        }
         out.flush();
         return 0;
     }
@@ -270,7 +292,8 @@ final class SetupCommand implements Callable<Integer> {
                         updatesRoles,
                         Optional.ofNullable(primary).map(String::strip),
                         asynchronous,
-                        balancesLoad),
+                        balancesLoad,
+                        joins && !keepsConfiguration),
                 joins,
                 Optional.ofNullable(witnessStore),
                 Optional.ofNullable(primaryIp).map(String::strip),

@@ -5,9 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.access.PoolRules;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.ClusterLogins;
 import org.pgwatchdog.replication.Prerequisites;
 import org.pgwatchdog.replication.Prerequisites.Lack;
 import org.pgwatchdog.replication.Prerequisites.Place;
@@ -90,11 +92,27 @@ final class ClientPrerequisites {
     }
 
     /// This pg_hba.conf with the rules among `lacks`.
-    FileChange withRules(Path file, List<Lack> lacks) throws IOException {
-        String present = FileChange.read(file);
+    ///
+    /// @param copied the text that takes the place of the file's content
+    /// @throws SetupRefusal if an earlier rule would keep the new ones from working
+    FileChange withRules(Path file, Optional<String> copied, List<Lack> lacks, LocalServer server)
+            throws IOException, SetupRefusal {
+        String present = copied.isPresent() ? copied.get() : FileChange.read(file);
         String kept =
                 access.withdrawsDefault() ? ServerRules.withoutPrimaryAddress(present) : present;
-        byte[] content = ServerRules.with(kept, lacks).getBytes(StandardCharsets.ISO_8859_1);
+        String text = ServerRules.with(kept, lacks);
+        Optional<String> refused =
+                lacks.stream().anyMatch(lack -> lack.place() == Place.ACCESS)
+                        ? new ClusterLogins(plan, List.of()).refusedBy(text, server)
+                        : Optional.empty();
+        if (refused.isPresent()) {
+            throw new SetupRefusal(
+                    file
+                            + " would still refuse "
+                            + refused.get()
+                            + ", because an earlier rule applies to that login. Nothing was changed. Put a rule with the method scram-sha-256 for that role in front of it, and run this command again");
+        }
+        byte[] content = text.getBytes(StandardCharsets.ISO_8859_1);
         return new FileChange(file, content, new FileChange.Access.Like(file), true);
     }
 

@@ -53,7 +53,7 @@ final class PoolFile {
                 .findFirst();
     }
 
-    private static Optional<Path> named(Path root) {
+    static Optional<Path> named(Path root) {
         return root.equals(Path.of("/"))
                 ? StandardFiles.poolsOwn()
                 : StandardFiles.pgpoolConf(root);

@@ -18,6 +18,7 @@ import org.pgwatchdog.daemon.failover.ReplicationWiring;
 import org.pgwatchdog.daemon.service.PostgresUnit;
 import org.pgwatchdog.daemon.wiring.UserFiles;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.ConfigurationCopy;
 import org.pgwatchdog.replication.Prerequisites;
 import org.pgwatchdog.replication.PrimaryComparison;
 import org.pgwatchdog.replication.ReplicationPlan;
@@ -154,7 +155,13 @@ final class PostgresChanges {
                                         ? ", and will receive a base backup of the primary"
                                         : "; when pgwatchdog is running, run: pgwatchdog database copy "
                                                 + backend));
-                compare(login, backend, server, List.of(), isToBeCopied(backend));
+                compare(
+                        login,
+                        backend,
+                        server,
+                        List.of(),
+                        isToBeCopied(backend),
+                        CopiedConfiguration.NONE);
                 if (ordered) {
                     orderCopy(server);
                 }
@@ -178,9 +185,10 @@ final class PostgresChanges {
             int backend,
             LocalServer server,
             List<Prerequisites.Lack> lacks,
-            boolean copied)
+            boolean copied,
+            CopiedConfiguration adopted)
             throws SetupRefusal {
-        Map<String, String> planned = new HashMap<>();
+        Map<String, String> planned = new HashMap<>(adopted.parameters());
         List<String> plannedRules = new ArrayList<>();
         for (Prerequisites.Lack lack : lacks) {
             if (lack.place() == Prerequisites.Place.ACCESS) {
@@ -191,10 +199,12 @@ final class PostgresChanges {
             }
         }
         try {
+            var comparison =
+                    PrimaryComparison.of(
+                            login, backend, server, planned, plannedRules, COMPARISON_MAX);
             report.addAll(
                     ComparisonReport.of(
-                            PrimaryComparison.of(
-                                    login, backend, server, planned, plannedRules, COMPARISON_MAX),
+                            adopted.hba().isPresent() ? comparison.withoutRules() : comparison,
                             copied && request.editsPostgres()));
         } catch (IOException e) {
             if (copied) {
@@ -240,6 +250,11 @@ final class PostgresChanges {
         }
         List<Prerequisites.Lack> lacks = lacks(needs, copied);
         report.addAll(clients.addTo(lacks, needs, backend, server));
+        CopiedConfiguration adopted =
+                copied && request.copiesConfiguration()
+                        ? CopiedConfiguration.fromPrimary(login, backend, server)
+                        : CopiedConfiguration.NONE;
+        lacks.removeIf(adopted::replaces);
         report.add(name + (lacks.isEmpty() ? " lacks nothing" : " lacks:"));
         lacks.forEach(lack ->
                 report.add(
@@ -248,6 +263,7 @@ final class PostgresChanges {
                                 + lack.line()
                                 + "   # "
                                 + lack.reason()));
+        report.addAll(adopted.report());
         if (copied) {
             report.add(
                     "  The server holds no data, and will be replaced by a base backup of "
@@ -256,7 +272,7 @@ final class PostgresChanges {
         }
         boolean isPrimary = !isStandby && !copied && !awaitsCopy(needs);
         if (!isPrimary) {
-            compare(login, backend, server, lacks, copied);
+            compare(login, backend, server, lacks, copied, adopted);
         } else if (!lacks.isEmpty()) {
             report.addAll(new PrimaryRestart(lacks).report());
             if (request.primary().isPresent() && !needs.hasRole() && !needs.isUnused()) {
@@ -266,7 +282,7 @@ final class PostgresChanges {
                                 + " the nodes, pgwatchdog suspends the primary after one minute; see existing-server.md");
             }
         }
-        actions.addAll(clients.sharing(server));
+        clients.sharing(server).forEach(action -> actions.add(action.incidental()));
         if (!request.editsPostgres()) {
             lacking |=
                     copied
@@ -278,16 +294,22 @@ final class PostgresChanges {
                                                             || !isStandby));
             return;
         }
-        appendSettings(needs.configuration(), lacks);
-        files.add(clients.withRules(needs.accessRules(), lacks));
-        boolean grants = !isStandby && has(lacks, Prerequisites.Place.ROLE);
-        actions.add(() -> {
-            needs.reload();
-            if (grants) {
+        appendSettings(needs.configuration(), lacks, adopted);
+        files.add(clients.withRules(needs.accessRules(), adopted.hba(), lacks, server));
+        adopted.identFile().ifPresent(files::add);
+        SetupPlan.Action reload =
+                () -> {
+                    needs.reload();
+                    ConfigurationCopy.store(server);
+                    return "";
+                };
+        actions.add(reload.incidental());
+        if (!isStandby && has(lacks, Prerequisites.Place.ROLE)) {
+            actions.add(() -> {
                 passwords.grant(needs, lacks);
-            }
-            return grants ? "done: the SQL statements above were executed" : "";
-        });
+                return "done: the SQL statements above were executed";
+            });
+        }
         if (copied) {
             orderCopy(server);
         }
@@ -311,7 +333,8 @@ final class PostgresChanges {
                         report.add(
                                 "  no systemd unit was found for this server: restart it yourself before you start pgwatchdog"));
         if (isPrimary) {
-            unit.ifPresent(name -> actions.add(() -> PrimaryRestart.reminder(name)));
+            unit.ifPresent(name ->
+                    actions.add(SetupPlan.Action.telling(() -> PrimaryRestart.reminder(name))));
         }
     }
 
@@ -359,15 +382,14 @@ final class PostgresChanges {
         };
     }
 
-    private void appendSettings(Path file, List<Prerequisites.Lack> lacks) throws IOException {
-        files.add(
-                appended(
-                        file,
-                        lacks.stream()
-                                .filter(lack -> SETTINGS.contains(lack.place()))
-                                .map(lack -> lack.line() + "   # pgwatchdog: " + lack.reason())
-                                .toList(),
-                        file));
+    private void appendSettings(
+            Path file, List<Prerequisites.Lack> lacks, CopiedConfiguration adopted)
+            throws IOException {
+        List<String> lines = new ArrayList<>(adopted.lines());
+        lacks.stream()
+                .filter(lack -> SETTINGS.contains(lack.place()))
+                .forEach(lack -> lines.add(lack.line() + "   # pgwatchdog: " + lack.reason()));
+        files.add(appended(file, lines, file));
     }
 
     /// A file with these lines at its end, unless it has them.

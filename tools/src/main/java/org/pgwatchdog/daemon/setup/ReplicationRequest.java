@@ -10,10 +10,12 @@ import java.util.Optional;
 /// @param primary of a new cluster: the node whose database the others copy
 /// @param asynchronous whether a new cluster gets asynchronous replication
 /// @param balancesLoad whether a new cluster sends read queries to the standbys
+/// @param copiesConfiguration whether a joining host takes over the primary's parameters and access rules
 public record ReplicationRequest(
         boolean wanted,
         boolean editsPostgres,
         boolean updatesRoles,
         Optional<String> primary,
         boolean asynchronous,
-        boolean balancesLoad) {}
+        boolean balancesLoad,
+        boolean copiesConfiguration) {}

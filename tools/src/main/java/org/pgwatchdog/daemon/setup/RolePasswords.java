@@ -180,7 +180,8 @@ final class RolePasswords {
         lacking = !setup.editsPool();
         if (setup.editsPool()) {
             files.add(withEntries(file.get(), poolFile));
-            actions.add(() -> closeToOthers(file.get(), poolFile));
+            SetupPlan.Action close = () -> closeToOthers(file.get(), poolFile);
+            actions.add(close.incidental());
         }
     }
 

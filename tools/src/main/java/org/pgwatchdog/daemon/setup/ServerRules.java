@@ -9,10 +9,11 @@ import org.pgwatchdog.daemon.access.HbaRule;
 import org.pgwatchdog.daemon.access.PoolRules;
 import org.pgwatchdog.replication.Prerequisites.Lack;
 import org.pgwatchdog.replication.Prerequisites.Place;
+import org.pgwatchdog.replication.RuleText;
 
 /// The rules that `setup` adds to pg_hba.conf, and their order.
 ///
-/// The first matching rule applies, so they form three groups after the operator's rules: the rule against superusers, the rules
+/// The first matching rule applies, so they form three groups after the operator's rules, but before a final `reject`: the rule against superusers, the rules
 /// for the cluster's hosts, and the rules for the clients of the primary address. A rule that is added later joins its group.
 final class ServerRules {
     private static final String MARK = "   # pgwatchdog: ";
@@ -61,7 +62,39 @@ final class ServerRules {
                 result = inserted(result, written(rule), successors(rule));
             }
         }
-        return result;
+        return beforeRejection(beforeRejection(result, true), false);
+    }
+
+    /// Moves the rules for the cluster's hosts in front of the first rule of the operator that would reject those hosts. The rule
+    /// against superusers moves with them. Narrower rules of the operator, such as one that rejects a single user, still apply.
+    ///
+    /// @param replication whether to move the rules for replication, or the others
+    private static String beforeRejection(String text, boolean replication) {
+        List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
+        Predicate<String> isMovable =
+                line ->
+                        line.startsWith("host replication ") == replication
+                                && (RuleText.isForClusterHost(line)
+                                        || line.strip()
+                                                .endsWith(
+                                                        MARK.strip()
+                                                                + " "
+                                                                + PoolRules.NO_SUPERUSERS));
+        for (int index = 0; index < lines.size(); index++) {
+            String line = lines.get(index);
+            List<String> rest = lines.subList(index, lines.size());
+            List<String> behind = rest.stream().filter(isMovable).toList();
+            boolean isContinuation =
+                    index > 0 && lines.get(index - 1).stripTrailing().endsWith("\\");
+            if (!line.contains(MARK)
+                    && !isContinuation
+                    && behind.stream().anyMatch(own -> RuleText.shadows(line, own))) {
+                rest.removeAll(behind);
+                rest.addAll(0, behind);
+                break;
+            }
+        }
+        return String.join("\n", lines);
     }
 
     /// The lines before which the rule belongs.

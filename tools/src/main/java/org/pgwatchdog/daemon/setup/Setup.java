@@ -16,6 +16,8 @@ import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.Account;
+import org.pgwatchdog.daemon.client.LocalDaemon;
+import org.pgwatchdog.daemon.service.BootUnits;
 import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.daemon.setup.FileChange.Access;
 import org.pgwatchdog.daemon.setup.Host.Pool;
@@ -64,9 +66,17 @@ public final class Setup {
     ///
     /// @throws SetupRefusal if the operator must provide missing information, or if the resulting configuration would
     /// be invalid
-    public static SetupPlan plan(SetupRequest request) throws SetupRefusal, IOException {
+    public static SetupPlan plan(SetupRequest request, boolean isDryRun)
+            throws SetupRefusal, IOException {
         Host host = new HostScan(request).look();
-        Path poolFile = PoolFile.find(request, host);
+        Optional<PoolSamples> samples = PoolSamples.ifUnconfigured(request, host);
+        return samples.isPresent()
+                ? samples.get().plan(isDryRun, file -> plan(request, host, file))
+                : plan(request, host, PoolFile.find(request, host));
+    }
+
+    private static SetupPlan plan(SetupRequest request, Host host, Path poolFile)
+            throws SetupRefusal, IOException {
         if (!host.startsServices()) {
             // In a container the daemon runs as this command does.
             return new Setup(request, host, poolFile, Optional.empty()).plan();
@@ -106,6 +116,15 @@ public final class Setup {
         new WitnessLines(conf, request, notes).addTo(own);
         ReplicationLines replication = new ReplicationLines(conf, host, request, roles);
         replication.addTo(own, nodes);
+        if (replication.isNew()
+                && key.value().isPresent()
+                && !conf.isLegacy()
+                && conf.value("peer_tls").isEmpty()) {
+            own.add(
+                    "peer_tls",
+                    "required",
+                    "a new cluster has no built-in watchdog, so no node may connect without TLS");
+        }
         Map<String, String> forPool = new LinkedHashMap<>(replication.forPool());
         if (NodeListChange.appliesTo(conf, request)) {
             forPool.putAll(NodeListChange.backendLines(conf, request));
@@ -267,8 +286,25 @@ public final class Setup {
         shutdownUnit.ifPresent(actions::add);
         obsolete.forEach(
                 file -> actions.add(() -> Files.deleteIfExists(file) ? "removed: " + file : ""));
-        actions.add(key::announcement);
-        return new SetupPlan(report, due, actions, next(postgres, result.settings(), due));
+        actions.add(SetupPlan.Action.telling(key::announcement));
+        var plan = new SetupPlan(report, due, actions, next(postgres, result.settings(), due));
+        return !plan.changesHost() && isInService(postgres, result.settings())
+                ? plan.withNext(
+                        "nothing, because nothing was changed. If an earlier run printed a command, make sure that you have run it")
+                : plan;
+    }
+
+    /// Whether the services run and start at boot, and none of them is known to need a restart.
+    private boolean isInService(PostgresChanges postgres, WatchdogSettings settings) {
+        return request.isForThisHost()
+                && poolIsReady
+                && (pool.isPresent() || !settings.local().present())
+                && !postgres.isLacking()
+                && postgres.restarts().isEmpty()
+                && disabledUnits(settings).isEmpty()
+                && listChange.filter(change -> !change.isInEffect()).isEmpty()
+                && new BootUnits(request.root()).remedy("pgwatchdog.service").isEmpty()
+                && LocalDaemon.of(settings).status().isPresent();
     }
 
     /// If the configuration is not root's alone, root writes no file that it names, except pgpool's files at their usual place.

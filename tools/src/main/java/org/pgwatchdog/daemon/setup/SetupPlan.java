@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.pgwatchdog.command.Account;
+import org.pgwatchdog.daemon.json.JsonOut;
 
 /// The findings of `setup` and the files that it will write. Nothing is written before [#write].
 ///
@@ -21,8 +23,49 @@ public record SetupPlan(
 
         /// The same action, done with the privileges of this user.
         default Action by(Optional<Account> user) {
-            return () -> Delegates.as(user, this::run);
+            Action delegated = () -> Delegates.as(user, this::run);
+            return this instanceof Incidental ? delegated.incidental() : delegated;
         }
+
+        /// The same action, which does not count as a change of the host.
+        default Action incidental() {
+            return new Incidental(this);
+        }
+
+        /// An action that only prints a line.
+        static Action telling(Supplier<String> line) {
+            return new Incidental(line::get);
+        }
+    }
+
+    private record Incidental(Action action) implements Action {
+        @Override
+        public String run() throws IOException {
+            return action.run();
+        }
+    }
+
+    /// Whether [#write] changes anything on the host, apart from the copies that pgwatchdog keeps for other hosts.
+    public boolean changesHost() {
+        return !files.isEmpty()
+                || actions.stream().anyMatch(action -> !(action instanceof Incidental));
+    }
+
+    /// The same plan with another next step.
+    SetupPlan withNext(String step) {
+        return new SetupPlan(report, files, actions, step);
+    }
+
+    /// The result for a configuration tool. `command` is the shell command in `next`, if it has one.
+    public JsonOut toJson() {
+        return new JsonOut()
+                .put("changed", changesHost())
+                .put("files", files.stream().map(change -> change.file().toString()).toList())
+                .put(
+                        "command",
+                        Optional.of(next.replaceFirst(" +# .*", ""))
+                                .filter(text -> text.startsWith("systemctl ")))
+                .put("next", next);
     }
 
     /// The same plan, in which root writes no file whose path another user can redirect.
