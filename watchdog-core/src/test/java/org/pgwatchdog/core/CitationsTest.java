@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// What code and docs cite is in the repository: chapters of the native protocols (docs/native), safety rules
-/// (docs/safety.md), pages and headings of the docs.
+/// (docs/development/safety-rules.md), pages and headings of the docs.
 final class CitationsTest {
 
     /// `protocol v4, 12.3`, `protocol v3, chapters 3 to 5`, `protocol v4, 13.1; v3, 8.5`.
@@ -67,7 +67,7 @@ final class CitationsTest {
 
     @Test
     void citedSafetyRulesExist() {
-        Set<String> rules = numberedHeadings("docs/safety.md");
+        Set<String> rules = numberedHeadings("docs/development/safety-rules.md");
         List<String> nowhere = new ArrayList<>();
         for (Path file : Checkout.files(".java", ".md")) {
             Matcher citation = SAFETY_RULE.matcher(joined(file));
