@@ -97,6 +97,11 @@ final class InstalledCluster implements AutoCloseable {
         return new InstalledCluster(count, 0, true, THIS_SYSTEM);
     }
 
+    /// The same for hosts of this release.
+    static InstalledCluster withDisks(DebianRelease release, int count) throws IOException {
+        return new InstalledCluster(count, 0, true, release.root());
+    }
+
     /// Boots hosts of this release, with its PostgreSQL and Pgpool-II.
     static InstalledCluster of(DebianRelease release, int count) throws IOException {
         return new InstalledCluster(count, 0, false, release.root());
@@ -139,6 +144,15 @@ final class InstalledCluster implements AutoCloseable {
     void powerOn(int id) {
         network.plugCable(id);
         machines.set(id, bootFromDisk(id));
+    }
+
+    /// Cuts the power of all hosts of a cluster [#withDisks], and boots them again. The primary's host comes last, because the
+    /// start of its server does not end without a quorum.
+    void failPower() {
+        int primary = primary();
+        backends.forEach(this::lose);
+        backends.stream().filter(id -> id != primary).forEach(this::powerOn);
+        powerOn(primary);
     }
 
     boolean isRunning(int id) {

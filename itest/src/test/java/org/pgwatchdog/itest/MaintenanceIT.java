@@ -63,11 +63,11 @@ class MaintenanceIT extends ProcedureScenario {
     void maxConnectionsIsRaisedAndLowered() {
         int first = cluster.primary();
         List<String> _ = client.takeErrors();
-        String change = new ManualPage(PAGE).blockAfter("For example, on every host:");
-        cluster.type(first, change);
+        String change = new ManualPage(PAGE).blockAfter("For example, on any host:");
+        cluster.sql(first, "ALTER SYSTEM SET max_connections = 300");
         assertThat(cluster.machine(1).run(STEP, "pgwatchdog", "database", "restart").errors())
                 .contains("the hosts differ");
-        cluster.backends().forEach(id -> cluster.type(id, change));
+        cluster.type(1, change);
         assertThat(cluster.type(1, PAGE, "with one command, on any host:"))
                 .contains("with a switchover");
         int second = cluster.primary();
@@ -76,7 +76,7 @@ class MaintenanceIT extends ProcedureScenario {
                 .forEach(
                         id -> assertThat(cluster.sql(id, "SHOW max_connections")).isEqualTo("300"));
 
-        cluster.backends().forEach(id -> cluster.type(id, change.replace("300", "250")));
+        cluster.type(2, change.replace("300", "250"));
         assertThat(cluster.type(0, PAGE, "with one command, on any host:"))
                 .contains("max_connections is lowered");
         assertThat(cluster.primary()).isEqualTo(second);

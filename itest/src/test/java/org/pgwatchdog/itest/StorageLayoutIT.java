@@ -47,7 +47,7 @@ class StorageLayoutIT extends ProcedureScenario {
                     """);
         }
         for (int id : MOVED) {
-            cluster.type(id, PAGE, "a server that you have stopped.");
+            cluster.type(id, PAGE, "and stop PostgreSQL on the standby:");
             cluster.type(id, PAGE, "with a bind mount:");
             cluster.sh(id, "mkdir -m 700 " + DATA + "/lost+found");
             cluster.type(id, PAGE, id == 1 ? "with a symbolic link:" : "`pg_wal` a mount point:");

@@ -275,27 +275,19 @@ public final class SystemdHost implements AutoCloseable {
                     if (!namespaces.isAlive()) {
                         throw new AssertionError(this + " did not start:\n" + log + journal.text());
                     }
-                    return namespaces
-                                    .children()
-                                    .findFirst()
-                                    .map(first -> state(first.pid()))
+                    Optional<Long> pid = namespaces.children().findFirst().map(ProcessHandle::pid);
+                    return pid.map(one -> ask(one, "is-system-running"))
                                     .orElse("")
                                     .matches("running|degraded")
                             ? Optional.empty()
-                            : Optional.of(log.toString());
+                            : Optional.of(log + pid.map(one -> ask(one, "list-jobs")).orElse(""));
                 });
         return namespaces.children().findFirst().orElseThrow().pid();
     }
 
-    private static String state(long systemd) {
+    private static String ask(long systemd, String command) {
         List<String> ask =
-                List.of(
-                        "nsenter",
-                        "-t",
-                        String.valueOf(systemd),
-                        "-a",
-                        "systemctl",
-                        "is-system-running");
+                List.of("nsenter", "-t", String.valueOf(systemd), "-a", "systemctl", command);
         return Command.run(Command.PATIENCE, ask).output().strip();
     }
 

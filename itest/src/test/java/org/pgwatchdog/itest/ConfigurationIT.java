@@ -1,0 +1,190 @@
+package org.pgwatchdog.itest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.pgwatchdog.itest.InstalledCluster.STEP;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.pgwatchdog.itest.net.Browser;
+import org.pgwatchdog.itest.net.FailureLogs;
+import org.pgwatchdog.itest.net.LocalHttp;
+import org.pgwatchdog.itest.systemd.ManualPage;
+
+/// The procedures of docs/postgresql-configuration.md, and the configuration of a host that joins.
+@Turn(databases = true, minutes = 4)
+class ConfigurationIT extends ProcedureScenario {
+    private static final String PAGE = "postgresql-configuration.md";
+    private static final String DIRECTORY = "/etc/postgresql/15/main";
+    private static final String HBA = DIRECTORY + "/pg_hba.conf";
+    private static final String APPLY_RULES = "pgwatchdog database apply-rules";
+    private static final String REPORTS = "host app reports 198.51.100.0/24 scram-sha-256";
+
+    @Test
+    @Order(1)
+    void eachDifferenceIsNamedUntilItIsRemovedOrIntended() throws IOException {
+        append(
+                0,
+                "postgresql.conf",
+                "timezone = 'Europe/Berlin'",
+                "statement_timeout = 600s",
+                "shared_buffers = 128MB",
+                "work_mem = 5MB");
+        append(0, "pg_ident.conf", "staff alice app");
+        cluster.sh(0, "systemctl reload postgresql@15-main");
+
+        awaitWarnings(
+                "timezone is ",
+                "statement_timeout is '0'",
+                "work_mem is '4MB'",
+                "\"staff alice app\"");
+        assertThat(cluster.status()).doesNotContain("shared_buffers");
+        assertThat(cluster.doctor(1)).contains("Europe/Berlin");
+        assertThat(
+                        LocalHttp.get(
+                                        cluster.machine(1).host(),
+                                        InstalledCluster.HTTP_PORT,
+                                        "/metrics",
+                                        STEP)
+                                .orElseThrow())
+                .containsPattern(
+                        "pgwatchdog_configuration_difference\\{backend=\"2\".*name=\"timezone\"} 1");
+        try (Browser browser = Browser.on(cluster.network().host(1))) {
+            browser.open("http://127.0.0.1:9900/");
+            browser.awaitText("body", "Europe/Berlin");
+            browser.saveScreenshot(FailureLogs.DIRECTORY.resolve("status-page-differences.png"));
+        }
+
+        assertThat(cluster.type(2, PAGE, "On any host, set the parameter:"))
+                .contains(
+                        "- statement_timeout = '0'",
+                        "+ statement_timeout = '10min'",
+                        "no restart is needed");
+        assertThat(cluster.type(1, "pgwatchdog database set statement_timeout 10min --json"))
+                .contains("\"changed\":false");
+        cluster.type(
+                1,
+                new ManualPage(PAGE)
+                        .blockAfter("### Intended differences")
+                        .replace("shared_buffers", "work_mem, timezone"));
+        assertThat(cluster.sql(1, "SHOW statement_timeout")).isEqualTo("10min");
+    }
+
+    @Test
+    @Order(2)
+    void invalidAndHarmfulChangesLeaveAllServersAsTheyWere() {
+        String files =
+                "cat /var/lib/postgresql/15/main/postgresql.auto.conf "
+                        + HBA
+                        + " | grep -v '^synchronous_'";
+        String before = cluster.sh(1, files);
+
+        assertThat(refusal(0, "pgwatchdog database set work_mem lots"))
+                .contains("invalid value for parameter");
+        assertThat(refusal(0, "pgwatchdog database set shared_preload_libraries absent"))
+                .contains("is not installed");
+        Map.of(
+                        "host all all all reject", "would refuse the role pgwatchdog",
+                        "host all all 198.51.100.0/99 md5", "has an error in line 1",
+                        "local all all reject", "the previous configuration was restored")
+                .forEach((rule, reason) -> {
+                    cluster.sh(0, "sed -i '1i " + rule + "' " + HBA);
+                    String printed = refusal(0, APPLY_RULES);
+                    cluster.sh(0, "sed -i 1d " + HBA + "; systemctl reload postgresql@15-main");
+                    assertThat(printed).contains(reason);
+                });
+
+        assertThat(cluster.sh(1, files)).isEqualTo(before);
+    }
+
+    @Test
+    @Order(3)
+    void aHostThatWasDownIsReportedAndGetsTheChangeLater() {
+        cluster.sh(2, "systemctl stop pgwatchdog");
+        append(
+                1,
+                "pg_hba.conf",
+                REPORTS,
+                "host all all all reject",
+                "host replication all all reject");
+        String set = "pgwatchdog database set lock_timeout 1min";
+
+        assertThat(refusal(1, set))
+                .contains(
+                        "changed and reloaded backends 0, 1",
+                        "repeat this command later for backend 2");
+        assertThat(refusal(1, APPLY_RULES))
+                .contains("+ pg_hba.conf: " + REPORTS, "later for backend 2");
+        cluster.sh(2, "systemctl start pgwatchdog");
+
+        awaitWarnings(
+                "lock_timeout is '0' on the host of backend 2",
+                "pg_hba.conf on the host of backend 2 lacks");
+        assertThat(cluster.type(1, set)).contains("changed and reloaded backend 2;");
+        cluster.type(1, PAGE, "copy both files to all servers:");
+        assertThat(cluster.sh(2, "cat " + HBA)).contains(REPORTS);
+    }
+
+    /// The new address needs new rules on the existing hosts, whose files now end with `reject`.
+    @Test
+    @Order(4)
+    void aReplacedHostGetsTheConfigurationOfTheCluster() {
+        cluster.type(0, "pgwatchdog database reset pgwatchdog.intended_differences");
+        append(0, "postgresql.conf", "work_mem = 4MB");
+        append(1, "postgresql.conf", "timezone = 'Europe/Berlin'");
+        cluster.lose(2);
+        cluster.expect(List.of(0, 1), 0);
+        cluster.install(2, 3);
+        String move =
+                "sed 's/ pg3$/ old/; s/ pg4$/ pg3/' /etc/hosts >/tmp/hosts; cat /tmp/hosts >/etc/hosts";
+        List.of(0, 1, 2).forEach(id -> cluster.sh(id, move));
+        List.of(0, 1)
+                .forEach(id ->
+                        cluster.type(id, "hosts.md", "add the new address to `pg_hba.conf`:"));
+        cluster.type(2, "apt install ./pgwatchdog_*.deb");
+
+        assertThat(cluster.type(2, "hosts.md", "On the new host, join the cluster:"))
+                .contains(
+                        "copied from the primary into postgresql.conf:",
+                        "this host does not differ from the primary");
+
+        cluster.expect(List.of(0, 1, 2), 0);
+        cluster.awaitCluster(0);
+        assertThat(cluster.sh(2, "cat " + HBA)).contains(REPORTS);
+        assertThat(
+                        cluster.sql(
+                                2,
+                                "SELECT current_setting('timezone'), current_setting('lock_timeout')"))
+                .isEqualTo("Europe/Berlin|1min");
+    }
+
+    @Override
+    int spareAddresses() {
+        return 1;
+    }
+
+    private void append(int id, String file, String... lines) {
+        cluster.sh(
+                id,
+                "cat >>"
+                        + DIRECTORY
+                        + "/"
+                        + file
+                        + " <<'END'\n"
+                        + String.join("\n", lines)
+                        + "\nEND");
+    }
+
+    private void awaitWarnings(String... texts) {
+        cluster.awaitStatus(
+                status -> Stream.of(texts).allMatch(status.replaceAll("\\s+", " ")::contains));
+    }
+
+    /// Types a command that must exit with code 1.
+    private String refusal(int id, String command) {
+        return cluster.type(id, "code=0; " + command + " || code=$?; test $code = 1");
+    }
+}
