@@ -1,7 +1,9 @@
 package org.pgwatchdog.daemon.cli;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.pgwatchdog.daemon.reference.Markdown;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
@@ -13,16 +15,40 @@ import picocli.CommandLine.Model.OptionSpec;
 public final class CommandReference {
     private static final int SYNOPSIS_WIDTH = 100;
 
-    private final Markdown page = new Markdown();
+    /// An option that this many commands share is described only once.
+    private static final int COMMON = 20;
 
-    private CommandReference() {}
+    private static final List<String> COLUMNS = List.of("Argument", "Description");
+
+    private final Markdown page = new Markdown();
+    private final List<List<String>> common;
+
+    private CommandReference(CommandSpec program) {
+        List<List<String>> rows = argumentsBelow(program).toList();
+        common =
+                rows.stream()
+                        .distinct()
+                        .filter(row -> Collections.frequency(rows, row) >= COMMON)
+                        .toList();
+        page.heading(2, "Common options");
+        page.paragraph(
+                "Unless a command describes them differently, these options have the following meaning:");
+        page.table(COLUMNS, common);
+    }
+
+    private static Stream<List<String>> argumentsBelow(CommandSpec command) {
+        return Stream.concat(
+                arguments(command).stream(),
+                command.subcommands().values().stream()
+                        .flatMap(one -> argumentsBelow(one.getCommandSpec())));
+    }
 
     public static String markdown() {
         CommandLine program =
                 Commands.commandLine()
                         .setUsageHelpAutoWidth(false)
                         .setUsageHelpWidth(SYNOPSIS_WIDTH);
-        CommandReference reference = new CommandReference();
+        CommandReference reference = new CommandReference(program.getCommandSpec());
         reference.command(program.getCommandSpec(), 2);
         return reference.page.text();
     }
@@ -40,7 +66,8 @@ public final class CommandReference {
         page.table(
                 List.of("Command", "Purpose"),
                 subcommands.stream().map(CommandReference::summary).toList());
-        page.table(List.of("Argument", "Description"), arguments(command));
+        page.table(
+                COLUMNS, arguments(command).stream().filter(row -> !common.contains(row)).toList());
         String footer = formatted("\n", command.usageMessage().footer());
         if (!footer.isBlank()) {
             page.paragraph("Examples:");
