@@ -119,8 +119,10 @@ public final class PrimaryPermits {
     /// is carrying out continues.
     ///
     /// The leader may have been isolated or frozen for a long time. For example, A was the holder when this leader
-    /// froze, and another leader has permitted B since. This leader must not simply renew the permit for A.
+    /// froze, and another leader has permitted B since. This leader must not simply renew the permit for A, not even
+    /// for the clean shutdown of a switchover.
     void elected() {
+        orderly = false;
         grants.clear();
         holder = NONE;
         certain = false;
