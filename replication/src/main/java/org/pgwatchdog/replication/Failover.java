@@ -195,6 +195,9 @@ final class Failover {
             lookAgain();
             return;
         }
+        if (succession.mustAnnounce(backend, cluster.view())) {
+            cluster.promoted(backend);
+        }
         promoted = true;
         log.promoting(successor, reports, succession.lossBytes(), succession.keepsAllCommits());
         databases.noteTimeline(backend, Math.max(successor.timeline(), highest) + 1);

@@ -177,6 +177,13 @@ public final class Succession {
         return lossBytes;
     }
 
+    /// Whether the cluster must be told of the recorded successor before its promotion. This is the case if the backend status
+    /// names another standby as the primary. That standby may still hold the permit, and the successor would stay suspended.
+    public boolean mustAnnounce(int successor, ClusterView view) {
+        int named = view.primary();
+        return record.isInUse() && named >= 0 && named != successor && named != wish.lost();
+    }
+
     /// Whether synchronous replication shows that the chosen successor has every acknowledged commit.
     public boolean keepsAllCommits() {
         return keepsAllCommits;
@@ -225,7 +232,15 @@ public final class Succession {
         return Rollback.isLateSuccessor(record, one)
                 || (one.backend() != promoted
                         && !isRecordedSuccessor(one)
+                        && !isRivalledByLateSuccessor(one, copies)
                         && timelines.isStray(one, copies, view, wish));
+    }
+
+    /// Whether this is the recorded primary, and another server was wrongly promoted beside it. That server may be the last
+    /// primary that this node has seen, so a comparison with it proves nothing.
+    private boolean isRivalledByLateSuccessor(Report one, List<Report> copies) {
+        return one.backend() == record.primary()
+                && copies.stream().anyMatch(other -> Rollback.isLateSuccessor(record, other));
     }
 
     /// Whether this server has the version of a forked timeline from which the cluster does not continue ([Rollback]).

@@ -59,6 +59,14 @@ final class JointSeedsTest {
         assertThat(new JointRun(104, Mutant.NONE).withPrimaryOnly().run()).isEmpty();
     }
 
+    /// In 321, two hosts promote their servers to the same timeline ID. In 678 and 860, the backend status names a standby as the
+    /// primary while another one is promoted. In 1444, an isolated leader begins a switchover, and is elected again after a failover.
+    @ParameterizedTest
+    @ValueSource(longs = {321, 678, 860, 1444})
+    void allPromisesHoldInRareSituationsWithOnlyThePrimary(long seed) {
+        assertThat(new JointRun(seed, Mutant.NONE).withPrimaryOnly().run()).isEmpty();
+    }
+
     /// These seeds have rare situations. In 201, 953, 1116 and 1701, an outdated backend status names a replaced primary. In 800, 852,
     /// 1626 and 1870, a lost successor returns with a timeline of its own. In 934, the only standby is detached but healthy.
     /// In 584, the successor is set back to before its promotion, and the replaced primary returns. In 706, 1558 and 1713,

@@ -222,6 +222,9 @@ final class SimFailover {
                     world.log("leader " + daemon.host.id + " has " + stored);
                     if (stored.equals(next)) {
                         recordIs(next);
+                        if (succession.mustAnnounce(backend, daemon.host.view())) {
+                            world.cluster.promoted(daemon, backend);
+                        }
                         promote(backend, highest);
                     } else {
                         goOn(false);
