@@ -345,8 +345,11 @@ final class Checker {
 
     void tick() {
         long now = world.now();
+        // A restore also undoes the disconnection from a replaced primary, on which the record
+        // relies until the failover has ended.
         setBack.removeIf(one ->
-                one.branch.equals(current)
+                lastRecord.replaced().isEmpty()
+                        && one.branch.equals(current)
                         && hasAllCommits(one)
                         && (one.isPrimary() || one.streamsFrom(world.cluster.primary())));
         storedRecord()
