@@ -206,13 +206,7 @@ public final class BridgeEngine {
                     desiredChanges.otherProbed(token, alive);
             case BridgeEvent.ProbedAgain(var token, var alive) ->
                     desiredChanges.probedAgain(token, alive).ifPresent(sources::backendHealthy);
-            case BridgeEvent.FollowingSeen(var token, var answers) -> {
-                checks.answered(token, answers);
-                second.compared(token, answers);
-                follow.answered(token, answers);
-                standbys.answered(token, answers);
-                waiting.answered(token, answers);
-            }
+            case BridgeEvent.FollowingSeen(var token, var answers) -> followingSeen(token, answers);
             case BridgeEvent.Surveyed(var token, var roles) -> surveyed(token, roles);
             case BridgeEvent.FollowedFound(var token, var id) -> {
                 checks.followedFound(token, id);
@@ -379,6 +373,14 @@ public final class BridgeEngine {
         } else if (alive) {
             sources.backendHealthy(quarantined.getAsInt());
         }
+    }
+
+    private void followingSeen(long token, List<Following> answers) {
+        checks.answered(token, answers);
+        second.compared(token, answers);
+        follow.answered(token, answers);
+        standbys.answered(token, answers);
+        waiting.answered(token, answers);
     }
 
     private void promoted(int backend) {
