@@ -28,6 +28,8 @@ final class MigrationLogs {
                     "get backend node status from leader watchdog failed",
                     "watchdog failed to ping",
                     "ifconfig down failed",
+                    // systemd can kill the script of a built-in leader that is stopping.
+                    "de-escalation command exit abnormally",
                     // The change of a backend or of the leader interrupts a session.
                     "frontend",
                     "message kind",
