@@ -112,9 +112,9 @@ class LifecheckTest {
         await().untilAsserted(() -> {
             send(zero, recorded);
             assertThat(reports).containsExactly(DEAD);
+            assertThat(zero.counters().rejected(RejectReason.STALE)).isPositive();
         });
         assertThat(zero.counters().received()).isEqualTo(1);
-        assertThat(zero.counters().rejected(RejectReason.STALE)).isPositive();
     }
 
     @Test
