@@ -46,6 +46,13 @@ record AccessRule(String type, String databases, String users, String address, S
         }
     }
 
+    /// The address to which the rule applies; empty if it applies to a network or to a name.
+    Optional<InetAddress> singleAddress() {
+        return Optional.of(address)
+                .filter(text -> text.matches("[0-9.]+/32|[0-9a-f.]*:[0-9a-f:.]*/128"))
+                .map(text -> InetAddress.ofLiteral(text.replaceFirst("/.*", "")));
+    }
+
     /// Whether it names physical replication, which the keyword `all` does not include.
     boolean isForReplication() {
         return List.of(databases.split(",", -1)).contains("replication");

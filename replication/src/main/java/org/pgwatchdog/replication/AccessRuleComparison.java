@@ -77,10 +77,10 @@ record AccessRuleComparison(String user, Set<InetAddress> hosts) {
     private boolean isWrittenBySetup(AccessRule rule) {
         if (!rule.type().equals("host")
                 || !rule.method().equals("scram-sha-256")
-                || !rule.address().matches("[0-9.]+/32|[0-9a-f.]*:[0-9a-f:.]*/128")) {
+                || rule.singleAddress().isEmpty()) {
             return false;
         }
-        InetAddress address = InetAddress.ofLiteral(rule.address().replaceFirst("/.*", ""));
+        InetAddress address = rule.singleAddress().orElseThrow();
         // Debian gives a host's own name the address 127.0.1.1.
         boolean isOfBackend = hosts.contains(address) || rule.address().equals("127.0.1.1/32");
         return rule.users().equals(user)

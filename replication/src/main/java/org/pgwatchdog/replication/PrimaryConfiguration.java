@@ -44,7 +44,10 @@ public record PrimaryConfiguration(
                             ConfigurationCopy.ofFiles(local));
             Path identFile = Path.of(pair.local().value("ident_file"));
             Optional<String> hba =
-                    rules(pair, ConfigurationCopy.HBA, Path.of(pair.local().value("hba_file")));
+                    rules(pair, ConfigurationCopy.HBA, Path.of(pair.local().value("hba_file")))
+                            .map(text ->
+                                    RuleText.withoutFormerHosts(
+                                            text, PrimaryComparison.addresses(plan)));
             Optional<String> explained = hba.map(RuleText::explainingSecrets);
             return new PrimaryConfiguration(
                     parameters(pair, theirs),

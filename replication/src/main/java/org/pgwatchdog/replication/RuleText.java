@@ -1,11 +1,14 @@
 package org.pgwatchdog.replication;
 
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -89,6 +92,22 @@ public final class RuleText {
                     .forEach(index -> lines.add(index, own));
         }
         return String.join("\n", lines);
+    }
+
+    /// The same text without the rules for hosts that have left the cluster or changed their address.
+    ///
+    /// @param hosts the addresses of the present hosts
+    static String withoutFormerHosts(String text, Set<InetAddress> hosts) {
+        Predicate<AccessRule> isOfFormerHost =
+                rule ->
+                        rule.singleAddress()
+                                .filter(address -> !hosts.contains(address))
+                                .isPresent();
+        return Stream.of(text.split("\n", -1))
+                .filter(line ->
+                        !isForClusterHost(line)
+                                || AccessRule.parse(line).filter(isOfFormerHost).isEmpty())
+                .collect(Collectors.joining("\n"));
     }
 
     /// The first file that `file` would need with this text, and that cannot be read on this host.

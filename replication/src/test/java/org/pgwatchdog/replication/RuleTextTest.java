@@ -3,8 +3,10 @@ package org.pgwatchdog.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +43,16 @@ class RuleTextTest {
         assertThat(RuleText.keepingClusterHosts(text, text)).isEqualTo(text);
         assertThat(RuleText.operatorsRules(text))
                 .containsExactly("host all guest all reject", "host all all all reject");
+    }
+
+    @Test
+    void joiningHostGetsNoRuleForAFormerHost() {
+        String present = "host all all 10.0.0.1/32 scram-sha-256   # pgwatchdog: for pgpool on a\n";
+        String operators = "host all app 10.0.0.2/32 md5\n";
+        String text = present + present.replace("10.0.0.1", "10.0.0.2") + operators;
+
+        assertThat(RuleText.withoutFormerHosts(text, Set.of(InetAddress.ofLiteral("10.0.0.1"))))
+                .isEqualTo(present + operators);
     }
 
     @Test
