@@ -301,6 +301,9 @@ final class Databases implements AutoCloseable {
                                         + " has been a primary, and may have WAL that backend "
                                         + order.other()
                                         + " lacks");
+        if (order.kind() == Order.Kind.LOOK) {
+            reply = keeper.withResultOfCopy(reply);
+        }
         if (order.kind() == Order.Kind.FOLLOW) {
             keeper.hurry();
         }

@@ -37,6 +37,9 @@ final class Keeper implements AutoCloseable {
     /// How long a rewind waits for the segments that the server had not archived.
     private static final Duration ARCHIVE_BEFORE_REWIND = Duration.ofSeconds(20);
 
+    private static final String NOT_BEGUN =
+            "no base backup was taken, because no primary answers or the cluster has no quorum; see pgwatchdog status";
+
     private final Database database;
     private final Databases databases;
     private final Cluster cluster;
@@ -57,6 +60,11 @@ final class Keeper implements AutoCloseable {
     private volatile boolean rewinds;
     private volatile boolean closed;
     private volatile long changedAt = started;
+
+    /// Why the base backup that an operator has ordered last was not taken; empty if it was. The trouble itself can be gone
+    /// before the command asks, because a standby whose files are unchanged is attached again at once.
+    private volatile String copyNotTaken = "";
+
     private Object lastSeen = "";
     private List<Trouble> toldWarnings = List.of();
 
@@ -110,9 +118,15 @@ final class Keeper implements AutoCloseable {
     /// Takes an operator's order; returns at once.
     synchronized void order(Upkeep.Order order) {
         database.setLeaving(false);
+        copyNotTaken = order == Upkeep.Order.COPY ? NOT_BEGUN : "";
         ordered.set(order);
         busy = true;
         hurry();
+    }
+
+    /// Adds to the answer to [Order.Kind#LOOK] why an ordered base backup was not taken. Call this after [#complete].
+    Reply withResultOfCopy(Reply reply) {
+        return reply.busy() ? reply : reply.withText(copyNotTaken);
     }
 
     /// Adds what only the keeper knows.
@@ -239,6 +253,9 @@ final class Keeper implements AutoCloseable {
             result = e.trouble();
         } finally {
             rewinds = false;
+        }
+        if (step == Upkeep.Step.COPY) {
+            copyNotTaken = result.isNone() ? "" : result.toString();
         }
         if (!closed) {
             upkeep.ended(Polling.since(started), step, result);

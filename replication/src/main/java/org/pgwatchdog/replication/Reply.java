@@ -74,6 +74,10 @@ public record Reply(
         return new Reply(failure, text, report, history, bytes, busy, seen, progress);
     }
 
+    Reply withText(String other) {
+        return new Reply(failure, other, report, history, bytes, busy, lastPrimary, progress);
+    }
+
     Reply with(Progress now) {
         return new Reply(failure, text, report, history, bytes, busy, lastPrimary, now);
     }

@@ -135,6 +135,9 @@ abstract class DatabaseStep extends DaemonCommand {
         if (harmless && report.is(Report.State.PRIMARY)) {
             return ControlAnswer.done(name + " is the primary");
         }
+        if (harmless && order.kind() == Order.Kind.COPY && !last.text().isEmpty()) {
+            return ControlAnswer.failed(name + ": " + last.text());
+        }
         if (harmless && report.receiver().streams()) {
             return ControlAnswer.done(name + " streams from backend " + report.receiver().source());
         }

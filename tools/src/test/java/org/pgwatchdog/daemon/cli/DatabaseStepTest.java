@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.rules.Report;
@@ -29,6 +30,21 @@ class DatabaseStepTest {
 
         assertThat(DatabaseStep.outcome(Order.of(Order.Kind.COPY, 1), reply).done())
                 .isEqualTo(done);
+    }
+
+    @Test
+    void aRefusedBaseBackupFailsTheCommandAlthoughTheStandbyHasReturned() {
+        Reply reply =
+                new Reply(
+                        Trouble.NONE,
+                        "no space",
+                        Report.of(1, Report.State.STANDBY),
+                        WalHistory.NONE,
+                        0,
+                        false);
+
+        assertThat(DatabaseStep.outcome(Order.of(Order.Kind.COPY, 1), reply))
+                .isEqualTo(ControlAnswer.failed("backend 1: no space"));
     }
 
     @Test
