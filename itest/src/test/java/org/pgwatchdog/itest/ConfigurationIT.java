@@ -151,9 +151,15 @@ class ConfigurationIT extends ProcedureScenario {
                         "copied from the primary into postgresql.conf:",
                         "this host does not differ from the primary");
 
+        String former = cluster.network().host(2).address();
+        String removal =
+                new ManualPage("hosts.md")
+                        .blockAfter("For the old address")
+                        .replace("192.0.2.12", former);
+        List.of(0, 1).forEach(id -> cluster.type(id, removal));
         cluster.expect(List.of(0, 1, 2), 0);
         cluster.awaitCluster(0);
-        assertThat(cluster.sh(2, "cat " + HBA)).contains(REPORTS);
+        assertThat(cluster.sh(2, "cat " + HBA)).contains(REPORTS).doesNotContain(former + "/32");
         assertThat(
                         cluster.sql(
                                 2,
