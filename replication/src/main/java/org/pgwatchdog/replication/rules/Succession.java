@@ -198,6 +198,9 @@ public final class Succession {
             int last = record.isInUse() ? record.primary() : wish.lastPrimary().backend();
             return MaintenanceMode.insteadOfFailover(view, reports, last);
         }
+        if (isRecordedPrimaryLockedOut(view, reports)) {
+            return new Step.Attach(record.primary());
+        }
         Optional<String> systemId = systemId(reports);
         if (systemId.isEmpty()) {
             return new Step.Wait(
@@ -223,6 +226,21 @@ public final class Succession {
         }
         return amongPrimaries(elapsed, view, all, strays)
                 .orElseGet(() -> amongStandbys(elapsed, view, all, strays));
+    }
+
+    /// Whether the recorded primary is suspended because of an outdated backend status, in which the only attached backend is a
+    /// former primary that does not respond. The cluster never detaches its only attached backend, so the recorded primary has to
+    /// be attached first. The report of a suspended server has only what its node reads from its files.
+    private boolean isRecordedPrimaryLockedOut(ClusterView view, Collection<Report> reports) {
+        int named = view.primary();
+        List<Report> silent = reports.stream().filter(one -> one.is(State.UNKNOWN)).toList();
+        return !wish.forced()
+                && named != wish.lost()
+                && named != record.primary()
+                && view.attached().equals(Set.of(named))
+                && silent.stream().anyMatch(one -> one.backend() == named)
+                && silent.stream()
+                        .anyMatch(one -> one.backend() == record.primary() && one.timeline() > 0);
     }
 
     private boolean isStray(Report one, List<Report> copies, ClusterView view) {

@@ -70,9 +70,11 @@ final class JointSeedsTest {
     /// These seeds have rare situations. In 201, 953, 1116 and 1701, an outdated backend status names a replaced primary. In 800, 852,
     /// 1626 and 1870, a lost successor returns with a timeline of its own. In 934, the only standby is detached but healthy.
     /// In 584, the successor is set back to before its promotion, and the replaced primary returns. In 706, 1558 and 1713,
-    /// Pgpool-II carries out a request of a daemon that has been killed since.
+    /// Pgpool-II carries out a request of a daemon that has been killed since. In 749, the host of a replaced primary fails just after
+    /// it has spread an outdated backend status.
     @ParameterizedTest
-    @ValueSource(longs = {201, 953, 1116, 1701, 800, 852, 1626, 1870, 934, 584, 706, 1558, 1713})
+    @ValueSource(
+            longs = {201, 953, 1116, 1701, 800, 852, 1626, 1870, 934, 584, 706, 1558, 1713, 749})
     void allPromisesHoldInRareSituations(long seed) {
         assertThat(new JointRun(seed, Mutant.NONE).run()).as(COMMAND, seed).isEmpty();
     }
