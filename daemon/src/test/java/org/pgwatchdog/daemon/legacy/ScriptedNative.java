@@ -125,7 +125,8 @@ public final class ScriptedNative implements AutoCloseable {
     /// Sends these bytes and reads the answer; empty if the connection is closed instead.
     public Optional<LegacyMessage> exchange(int port, byte[] packet) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(10_000);
+            // A wrong hash is refused after half a million trials, which take long on a busy host.
+            socket.setSoTimeout(60_000);
             socket.getOutputStream().write(packet);
             byte[] answer = new byte[codec.generation().packetSize()];
             new DataInputStream(socket.getInputStream()).readFully(answer);
