@@ -59,11 +59,11 @@ class OldPgpoolTest extends PcpClientScene {
             assertThat(nodes).extracting(PcpNode::role).containsOnly(PcpNode.Role.PRIMARY);
         }
 
-        await().untilAsserted(() -> assertThat(pgpool.heard).hasToString("MRBILIIX.MRLIIX."));
+        await().untilAsserted(() -> assertThat(pgpool.heard()).isEqualTo("MRBILIIX.MRLIIX."));
         assertThat(client.layout()).isEqualTo(new PcpOutcome.Done<>(PcpNode.Layout.V4_1));
         client.forgetLayout();
         assertThat(client.layout()).isEqualTo(new PcpOutcome.Done<>(PcpNode.Layout.V4_1));
-        await().untilAsserted(() -> assertThat(pgpool.heard.toString()).endsWith("MRBIX."));
+        await().untilAsserted(() -> assertThat(pgpool.heard()).endsWith("MRBIX."));
     }
 
     /// Debian 11 and Ubuntu 22.04 have 4.1.4.

@@ -47,7 +47,7 @@ class PcpClientPatienceTest extends PcpClientScene {
         timesOut(
                 () -> hurried.detach(1, true),
                 "waiting for the graceful detachment of node 1 from 127.0.0.1:" + thinking.port());
-        await().untilAsserted(() -> assertThat(thinking.heard.toString()).isEqualTo("MRd."));
+        await().untilAsserted(() -> assertThat(thinking.heard()).isEqualTo("MRd."));
     }
 
     @Test
@@ -92,7 +92,7 @@ class PcpClientPatienceTest extends PcpClientScene {
                                 result.set(
                                         client.nodeCount().line()
                                                 + Thread.currentThread().isInterrupted()));
-        await().until(() -> mute.heard.toString().equals("MRL"));
+        await().until(() -> mute.heard().equals("MRL"));
 
         caller.interrupt();
 

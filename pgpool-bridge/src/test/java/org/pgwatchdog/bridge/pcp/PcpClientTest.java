@@ -32,7 +32,7 @@ class PcpClientTest extends PcpClientScene {
         assertThat(client.nodeCount()).isEqualTo(new PcpOutcome.Done<>(2));
         assertThat(client.nodeCount()).isEqualTo(new PcpOutcome.Done<>(2));
 
-        await().untilAsserted(() -> assertThat(pgpool.heard).hasToString("MRLX.MRLX."));
+        await().untilAsserted(() -> assertThat(pgpool.heard()).isEqualTo("MRLX.MRLX."));
     }
 
     @Test
@@ -123,7 +123,7 @@ class PcpClientTest extends PcpClientScene {
 
         assertThat(client(failing, LONG).nodes())
                 .isEqualTo(new PcpOutcome.Refused<List<PcpNode>>("out of memory", "sadly"));
-        await().untilAsserted(() -> assertThat(failing.heard).hasToString("MRBIX."));
+        await().untilAsserted(() -> assertThat(failing.heard()).isEqualTo("MRBIX."));
     }
 
     @Test
@@ -186,7 +186,7 @@ class PcpClientTest extends PcpClientScene {
                                 + ":watch; add one that ends in :PASSWORD");
         Files.writeString(passfile, "*:*:watch:geheim\n");
         assertThat(client.nodeCount()).isEqualTo(new PcpOutcome.Done<>(2));
-        assertThat(pgpool.heard.toString()).startsWith("MRL");
+        assertThat(pgpool.heard()).startsWith("MRL");
     }
 
     @Test
@@ -204,7 +204,7 @@ class PcpClientTest extends PcpClientScene {
                                     + " has 2 nodes");
             // Before the next connection begins, which the pool hears beside this one's end.
             String all = "MRLX.".repeat(++asked);
-            await().untilAsserted(() -> assertThat(pgpool.heard).hasToString(all));
+            await().untilAsserted(() -> assertThat(pgpool.heard()).isEqualTo(all));
         }
     }
 
@@ -239,7 +239,7 @@ class PcpClientTest extends PcpClientScene {
 
         assertThat(payloads).containsExactly("1\0", "12 \0s", "1 \0n", "1\0", "f", "s", "c", "l");
         await().untilAsserted(() ->
-                assertThat(pgpool.heard.toString().replaceAll("[MRX.]", "")).isEqualTo("DJjOTtZV"));
+                assertThat(pgpool.heard().replaceAll("[MRX.]", "")).isEqualTo("DJjOTtZV"));
     }
 
     @Test

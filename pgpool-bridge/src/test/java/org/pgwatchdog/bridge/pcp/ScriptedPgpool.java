@@ -31,8 +31,8 @@ final class ScriptedPgpool implements AutoCloseable {
     private final List<SocketChannel> open = new CopyOnWriteArrayList<>();
     private final AtomicInteger now = new AtomicInteger();
 
-    /// The types of all requests, and `.` where a client closed.
-    final StringBuffer heard = new StringBuffer();
+    /// What each connection has received, in the order in which they were accepted.
+    private final List<StringBuffer> transcripts = new CopyOnWriteArrayList<>();
 
     /// The most clients at one time.
     final AtomicInteger most = new AtomicInteger();
@@ -79,22 +79,29 @@ final class ScriptedPgpool implements AutoCloseable {
         return ((InetSocketAddress) listener.getLocalAddress()).getPort();
     }
 
+    /// The types of all requests, and `.` where a client closed. Connections are listed one after the other.
+    String heard() {
+        return String.join("", transcripts);
+    }
+
     private void acceptAll(boolean login, Script script) {
         while (listener.isOpen()) {
             try {
                 SocketChannel client = listener.accept();
                 open.add(client);
-                Thread.ofVirtual().start(() -> serve(client, login, script));
+                StringBuffer heard = new StringBuffer();
+                transcripts.add(heard);
+                Thread.ofVirtual().start(() -> serve(client, heard, login, script));
             } catch (IOException closed) {
                 return;
             }
         }
     }
 
-    private void serve(SocketChannel client, boolean login, Script script) {
+    private void serve(SocketChannel client, StringBuffer heard, boolean login, Script script) {
         most.accumulateAndGet(now.incrementAndGet(), Math::max);
         try (client) {
-            Session session = new Session(client);
+            Session session = new Session(client, heard);
             if (login) {
                 session.login();
             }
@@ -116,12 +123,14 @@ final class ScriptedPgpool implements AutoCloseable {
     }
 
     /// One connection.
-    final class Session {
+    static final class Session {
         private final DataInputStream in;
         private final OutputStream out;
+        private final StringBuffer heard;
         private char type;
 
-        Session(SocketChannel client) {
+        Session(SocketChannel client, StringBuffer heard) {
+            this.heard = heard;
             in = new DataInputStream(Channels.newInputStream(client));
             out = Channels.newOutputStream(client);
         }
