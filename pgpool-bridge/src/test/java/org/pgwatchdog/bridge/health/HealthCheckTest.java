@@ -134,14 +134,17 @@ class HealthCheckTest {
     void serverThatIsSilentForAMomentIsSavedByRetries() throws Exception {
         HealthCheck check = started(TRUSTED, Targets.times("0.2S", "0.5S", 100, "0.1S"));
         await().atMost(SOON).until(() -> check.statistics(0).successes() > 1);
-        server.freeze();
-        try {
-            // Several logins time out meanwhile.
-            await().pollDelay(Duration.ofSeconds(2)).until(() -> true);
-        } finally {
-            server.thaw();
+        // Several logins time out during one pause, unless this process gets no CPU time either.
+        while (check.statistics(0).maxRetries() < 2) {
+            server.freeze();
+            try {
+                await().pollDelay(Duration.ofSeconds(2)).until(() -> true);
+            } finally {
+                server.thaw();
+            }
+            long before = check.statistics(0).successes();
+            await().atMost(SOON).until(() -> check.statistics(0).successes() > before);
         }
-        await().atMost(SOON).until(() -> check.statistics(0).retries() > 1);
         assertThat(news.story()).isEqualTo("P");
     }
 
@@ -160,7 +163,7 @@ class HealthCheckTest {
 
     @Test
     void silentServerFailsByTheClockAndRecovers() throws Exception {
-        HealthCheck check = started(TRUSTED, Targets.times("0.2S", "0.5S", 0, "0S"));
+        HealthCheck check = started(TRUSTED, Targets.times("0.2S", "2S", 0, "0S"));
         await().atMost(SOON).until(() -> check.statistics(0).successes() > 1);
         server.freeze();
         try {

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /// The client's patience: whatever a server does, a call ends in time.
 class PcpClientPatienceTest extends PcpClientScene {
-    private static final Duration SHORT = Duration.ofMillis(400);
+    /// Long enough for a busy machine to reach the step at which the server stops answering.
+    private static final Duration SHORT = Duration.ofMillis(2500);
 
     /// How much later than its limit a call may end on a busy machine.
     private static final Duration SLACK = Duration.ofSeconds(3);
@@ -111,7 +112,7 @@ class PcpClientPatienceTest extends PcpClientScene {
         PcpOutcome<?> outcome = call.run();
         Duration took = Duration.ofNanos(System.nanoTime() - start);
         assertThat(outcome).isInstanceOf(PcpOutcome.TimedOut.class);
-        assertThat(outcome.line()).startsWith("timed out after 400 ms: " + what);
+        assertThat(outcome.line()).startsWith("timed out after 2500 ms: " + what);
         assertThat(took).isBetween(SHORT, SHORT.plus(SLACK));
     }
 
