@@ -59,9 +59,11 @@ final class LegacySeedsTest {
                 .isNotEqualTo(SilentRun.of(options(8)).traceHash());
     }
 
-    /// And those that once failed: a shrunken cluster that was cut, a holder that went down amid its commands.
+    /// And those that once failed: a shrunken cluster that was cut, a holder that went down amid its commands, and
+    /// a packet that the announcement of a new active node overtook.
     private static long[] seeds() {
-        return LongStream.concat(LongStream.range(0, SEEDS), LongStream.of(69, 84, 218)).toArray();
+        return LongStream.concat(LongStream.range(0, SEEDS), LongStream.of(69, 84, 173, 218))
+                .toArray();
     }
 
     private static SimulationOptions options(long seed) {

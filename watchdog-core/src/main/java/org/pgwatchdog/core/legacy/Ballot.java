@@ -37,13 +37,18 @@ final class Ballot {
         if (!isGiven()) {
             node.out().info(NoticeCode.VOTE_CAST, "voting for " + candidate);
         }
-        votedFor = Optional.of(candidate.identity());
-        until = node.now().plus(node.rules().voteHold());
+        reserve(candidate);
         Member self = node.members().self();
         WallTime theirs = candidate.start();
         if (self.start().seconds() <= theirs.seconds() && self.status() == LegacyStatus.NORMAL) {
             self.startAt(theirs.oneSecondLater());
         }
+    }
+
+    /// Withholds the vote from all other nodes for a while, because this one may become active or still be active.
+    void reserve(Member member) {
+        votedFor = Optional.of(member.identity());
+        until = node.now().plus(node.rules().voteHold());
     }
 
     /// Forgets the vote, because a node is active now.

@@ -158,6 +158,9 @@ final class LegacyNode implements CoreNode {
     /// Records what a member reports about itself.
     void enter(Member member, NodeRecord record) {
         boolean wasMaster = member.isMaster();
+        if (wasMaster && mayPredateElection(member, record)) {
+            ballot.reserve(member);
+        }
         boolean returned = members.enter(member, record);
         if (returned) {
             out.add(new LegacyEffect.MemberReturned(member.id()));
@@ -173,6 +176,14 @@ final class LegacyNode implements CoreNode {
                 out.info(NoticeCode.LEADER_CHANGED, "node " + member + " is active");
             }
         }
+    }
+
+    /// Whether the active node may have sent this record before it was elected. Each packet has its own connection, so packets can
+    /// overtake each other. A node that has rejoined since has a later start time.
+    private boolean mayPredateElection(Member active, NodeRecord record) {
+        return record.status() == LegacyStatus.NORMAL
+                && record.start().compareTo(active.start()) <= 0
+                && !members.self().isMaster();
     }
 
     /// Another node that reports itself active while this one is active.

@@ -83,6 +83,28 @@ final class VotingTest {
     }
 
     @Test
+    void aDelayedPacketFromBeforeTheElectionDoesNotFreeTheVote() {
+        LegacySolo node = LegacySolo.standby(2, 900, 1500);
+        node.request(PacketKind.INFO_REQ, 1, LegacyStatus.NORMAL, 900);
+
+        List<LegacyEffect> effects =
+                node.request(PacketKind.STAND_FOR_MASTER, 2, LegacyStatus.NORMAL, 902);
+
+        assertThat(answeredKind(effects)).isEqualTo(PacketKind.MASTER_EXIST);
+    }
+
+    @Test
+    void anActiveNodeThatHasRejoinedFreesTheVote() {
+        LegacySolo node = LegacySolo.standby(2, 900, 950);
+        node.request(PacketKind.ADD_REQ, 1, LegacyStatus.NORMAL, 2000);
+
+        List<LegacyEffect> effects =
+                node.request(PacketKind.STAND_FOR_MASTER, 2, LegacyStatus.NORMAL, 950);
+
+        assertThat(answeredKind(effects)).isEqualTo(PacketKind.VOTE_YOU);
+    }
+
+    @Test
     void aVoterVotesSomeTimeBeforeItWouldNoticeTheDeathItself() {
         LegacySolo node = LegacySolo.standby(2);
         node.pass(Duration.ofMillis(19_900));
