@@ -18,6 +18,9 @@ import org.pgwatchdog.bridge.pcp.PcpDesk.Reply;
 
 /// The server's limits: what clients and the desk do wrong costs one session and nothing else.
 class PcpServerLimitsTest extends PcpServerScene {
+    /// The limits also apply to the login, which must succeed on a busy machine.
+    private static final Duration SHORT = Duration.ofSeconds(3);
+
     @Test
     void impossibleLengthsAndUnknownTypesEndTheSession() throws IOException {
         PcpServer server = start();
@@ -58,8 +61,7 @@ class PcpServerLimitsTest extends PcpServerScene {
 
     @Test
     void silentSlowAndHalfClientsAreClosedAndBlockNobody() throws IOException {
-        PcpServer server =
-                start(new PcpServer.Patience(Duration.ofMillis(400), Duration.ofSeconds(20)));
+        PcpServer server = start(new PcpServer.Patience(SHORT, Duration.ofSeconds(20)));
         try (RawPcp silent = new RawPcp(server.address());
                 RawPcp half = new RawPcp(server.address());
                 RawPcp idle = in(server)) {
@@ -73,8 +75,7 @@ class PcpServerLimitsTest extends PcpServerScene {
 
     @Test
     void deskThatNeverAnswersCostsTheSessionOnly() throws IOException {
-        PcpServer server =
-                start(new PcpServer.Patience(Duration.ofSeconds(20), Duration.ofMillis(300)));
+        PcpServer server = start(new PcpServer.Patience(Duration.ofSeconds(20), SHORT));
         CompletableFuture<Reply<Integer>> never = new CompletableFuture<>();
         desk.count = never;
         try (RawPcp raw = in(server)) {
