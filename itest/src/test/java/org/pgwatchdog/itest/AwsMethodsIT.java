@@ -94,6 +94,13 @@ class AwsMethodsIT extends AwsScenario {
         uncheckedForAWhile();
         vpc.expireCredentials();
         uncheckedForAWhile();
+
+        // The standby nodes still have the revoked credentials, which would fail the next test.
+        for (ClusterNode node : others) {
+            node.stopGracefully();
+            node.start();
+            cluster.awaitOneCluster(cluster.timings().recovery());
+        }
     }
 
     @Tag("night")
