@@ -202,7 +202,6 @@ class PcpClientTest extends PcpClientScene {
                                     + " to attach: Pgpool-II on 127.0.0.1:"
                                     + pgpool.port()
                                     + " has 2 nodes");
-            // Before the next connection begins, which the pool hears beside this one's end.
             String all = "MRLX.".repeat(++asked);
             await().untilAsserted(() -> assertThat(pgpool.heard()).isEqualTo(all));
         }
