@@ -152,11 +152,7 @@ class ConfigurationIT extends ProcedureScenario {
                         "this host does not differ from the primary");
 
         String former = cluster.network().host(2).address();
-        String removal =
-                new ManualPage("hosts.md")
-                        .blockAfter("For the old address")
-                        .replace("192.0.2.12", former);
-        List.of(0, 1).forEach(id -> cluster.type(id, removal));
+        removeRules(2, List.of(0, 1));
         cluster.expect(List.of(0, 1, 2), 0);
         cluster.awaitCluster(0);
         assertThat(cluster.sh(2, "cat " + HBA)).contains(REPORTS).doesNotContain(former + "/32");

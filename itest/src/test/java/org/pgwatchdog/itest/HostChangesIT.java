@@ -146,14 +146,6 @@ class HostChangesIT extends ProcedureScenario {
         cluster.type(id, INSTALL);
     }
 
-    /// Removes the entries for the network address with this number from pg_hba.conf on these hosts.
-    private void removeRules(int address, List<Integer> hosts) {
-        String command =
-                PAGE.blockAfter("For the old address")
-                        .replace("192.0.2.12", cluster.network().host(address).address());
-        hosts.forEach(id -> cluster.type(id, command));
-    }
-
     /// Types a command that `setup` must refuse.
     private String refusal(int id, String command) {
         return cluster.type(id, "code=0; " + command + " || code=$?; test $code = 2");

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The README's cluster with a writing client, for tests that type the procedures of the manual. Each test continues with the
 /// cluster that the previous one has left.
@@ -57,6 +58,15 @@ abstract class ProcedureScenario {
 
     final void typeOnAll(String page, String words) {
         cluster.backends().forEach(id -> cluster.type(id, page, words));
+    }
+
+    /// Removes the entries for the network address with this number from pg_hba.conf on these hosts.
+    final void removeRules(int address, List<Integer> hosts) {
+        String command =
+                new ManualPage("hosts.md")
+                        .blockAfter("For the old address")
+                        .replace("192.0.2.12", cluster.network().host(address).address());
+        hosts.forEach(id -> cluster.type(id, command));
     }
 
     final List<Integer> standbys() {
