@@ -1,9 +1,12 @@
 package org.pgwatchdog.daemon.cli;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
+import java.util.List;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.logging.LogSetup;
 import picocli.CommandLine;
@@ -21,38 +24,6 @@ import picocli.CommandLine.Spec;
                 "Keeps Pgpool-II highly available. It replaces the built-in watchdog, one node at"
                         + " a time.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {
-            SetupCommand.class,
-            RunHelp.class,
-            StatusCommand.class,
-            SwitchoverCommand.class,
-            StopCommand.class,
-            ReloadCommand.class,
-            ChangeKeyCommand.class,
-            PauseCommand.class,
-            ResumeCommand.class,
-            MaintenanceCommand.class,
-            DatabaseCommand.class,
-            RecoveryCommand.class,
-            EventsCommand.class,
-            ExplainCommand.class,
-            DumpCommand.class,
-            NotifyHelp.class,
-            CheckConfigCommand.class,
-            ConvertConfigCommand.class,
-            DoctorCommand.class,
-            VipCommand.class,
-            AddressCommand.class,
-            RouteCommand.class,
-            EipCommand.class,
-            DnsCommand.class,
-            AzCommand.class,
-            IamPolicyCommand.class,
-            DemoCommand.class,
-            SimulateCommand.class,
-            HelpCommand.class,
-            GenerateCommand.class
-        },
         footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog demo               # watch a takeover on this machine",
@@ -76,6 +47,40 @@ public final class Commands implements Runnable {
     /// The daemon is not reachable.
     static final int UNREACHABLE = 3;
 
+    /// In the order of the help text.
+    private static final List<Class<?>> SUBCOMMANDS =
+            List.of(
+                    SetupCommand.class,
+                    RunHelp.class,
+                    StatusCommand.class,
+                    SwitchoverCommand.class,
+                    StopCommand.class,
+                    ReloadCommand.class,
+                    ChangeKeyCommand.class,
+                    PauseCommand.class,
+                    ResumeCommand.class,
+                    MaintenanceCommand.class,
+                    DatabaseCommand.class,
+                    RecoveryCommand.class,
+                    EventsCommand.class,
+                    ExplainCommand.class,
+                    DumpCommand.class,
+                    NotifyHelp.class,
+                    CheckConfigCommand.class,
+                    ConvertConfigCommand.class,
+                    DoctorCommand.class,
+                    VipCommand.class,
+                    AddressCommand.class,
+                    RouteCommand.class,
+                    EipCommand.class,
+                    DnsCommand.class,
+                    AzCommand.class,
+                    IamPolicyCommand.class,
+                    DemoCommand.class,
+                    SimulateCommand.class,
+                    HelpCommand.class,
+                    GenerateCommand.class);
+
     @Spec private @org.jspecify.annotations.Nullable CommandSpec spec;
 
     Commands() {}
@@ -83,11 +88,29 @@ public final class Commands implements Runnable {
     /// Runs one command and returns its exit code.
     public static int execute(String[] arguments) {
         LogSetup.silence();
-        return commandLine().execute(arguments);
+        return commandLineFor(arguments).execute(arguments);
+    }
+
+    /// A parser that knows only the subcommand that the first argument names, or all of them if it names none. Reading the options
+    /// of all subcommands takes longer than most commands run.
+    static CommandLine commandLineFor(String... arguments) {
+        String first = arguments.length == 0 ? "" : arguments[0];
+        for (Class<?> subcommand : SUBCOMMANDS) {
+            if (requireNonNull(subcommand.getAnnotation(Command.class)).name().equals(first)) {
+                return commandLineWith(List.of(subcommand));
+            }
+        }
+        return commandLine();
     }
 
     static CommandLine commandLine() {
-        return withVersion(new CommandLine(new Commands()))
+        return commandLineWith(SUBCOMMANDS);
+    }
+
+    private static CommandLine commandLineWith(List<Class<?>> subcommands) {
+        var program = new CommandLine(new Commands());
+        subcommands.forEach(program::addSubcommand);
+        return withVersion(program)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpAutoWidth(true)
                 .setExecutionExceptionHandler(

@@ -39,6 +39,24 @@ class CommandsTest {
     }
 
     @Test
+    void aCommandIsParsedWithoutTheOthersAndHasTheSameHelp() {
+        Commands.commandLine()
+                .getSubcommands()
+                .forEach((name, command) -> {
+                    Map<String, CommandLine> known = Commands.commandLineFor(name).getSubcommands();
+                    assertThat(known).containsOnlyKeys(name);
+                    assertThat(known.get(name).getUsageMessage())
+                            .isEqualTo(command.getUsageMessage());
+                });
+    }
+
+    @Test
+    void aMisspelledCommandIsComparedWithAllCommands() {
+        assertThat(execute("stauts")).isEqualTo(Commands.USAGE);
+        assertThat(err.toString()).contains("Did you mean", "pgwatchdog status");
+    }
+
+    @Test
     void everySentenceOfTheHelpEnds() {
         List<String> unfinished = new ArrayList<>();
         collectUnfinished(Commands.commandLine(), unfinished);
@@ -196,7 +214,7 @@ class CommandsTest {
     }
 
     private int execute(String... arguments) {
-        return Commands.commandLine()
+        return Commands.commandLineFor(arguments)
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(arguments);
