@@ -91,8 +91,9 @@ class AutomationIT {
 
     /// Runs the playbook that follows these words, and returns the number of changes on each host.
     private static List<Integer> changes(InstalledCluster cluster, String words) {
+        // Ansible's default options for SSH, but without the compression of the package.
         String environment =
-                "export HOME=/root LC_ALL=C.UTF-8 ANSIBLE_HOST_KEY_CHECKING=0 ANSIBLE_PIPELINING=1 PGWATCHDOG_KEY='%s'; cd %s\n"
+                "export ANSIBLE_SSH_ARGS='-o ControlMaster=auto -o ControlPersist=60s' HOME=/root LC_ALL=C.UTF-8 ANSIBLE_HOST_KEY_CHECKING=0 ANSIBLE_PIPELINING=1 PGWATCHDOG_KEY='%s'; cd %s\n"
                         .formatted(InstalledCluster.KEY, DIRECTORY);
         Command played =
                 cluster.machine(0)

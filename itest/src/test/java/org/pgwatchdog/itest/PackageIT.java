@@ -166,6 +166,8 @@ class PackageIT {
                         List.of(
                                 "lintian",
                                 "--fail-on=error",
+                                // Only the packages for tests are not compressed.
+                                "--suppress-tags=uses-no-compression-for-control-tarball,uses-no-compression-for-data-tarball",
                                 BuiltPackages.file(".deb").toString()));
         assertThat(lintian.exit()).as(lintian.output()).isZero();
     }
