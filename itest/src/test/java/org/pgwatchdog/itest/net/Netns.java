@@ -2,8 +2,6 @@ package org.pgwatchdog.itest.net;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +24,7 @@ public final class Netns implements AutoCloseable {
     private final String name;
     private final String address;
     private final NetnsThread thread;
+    private final InterfaceAddresses addresses;
     private final Consumer<String> incidents;
     private final AtomicInteger kills = new AtomicInteger();
 
@@ -34,6 +33,7 @@ public final class Netns implements AutoCloseable {
         this.name = name;
         this.address = address;
         this.thread = new NetnsThread(name);
+        this.addresses = thread.call(LOCAL_PATIENCE, InterfaceAddresses::new);
     }
 
     static Netns create(String name, String address, Consumer<String> incidents) {
@@ -143,9 +143,7 @@ public final class Netns implements AutoCloseable {
 
     /// Whether one of this host's interfaces has the address now.
     public boolean holds(String ipv4) {
-        return call(
-                LOCAL_PATIENCE,
-                () -> NetworkInterface.getByInetAddress(InetAddress.getByName(ipv4)) != null);
+        return addresses.contains(ipv4);
     }
 
     /// Removes the address if the host has it, as a reboot would.
@@ -222,6 +220,7 @@ public final class Netns implements AutoCloseable {
         try {
             killAll();
         } finally {
+            addresses.close();
             thread.close();
             Command.run(Command.PATIENCE, List.of("ip", "netns", "del", name));
             StaleRuns.deleteTree(nameFiles());

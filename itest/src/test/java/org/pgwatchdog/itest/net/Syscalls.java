@@ -7,7 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
-/// The system calls Java has no word for: joining a namespace and sending a signal.
+/// The system calls for which Java has no API.
 @SuppressWarnings("restricted")
 final class Syscalls {
 
@@ -18,6 +18,8 @@ final class Syscalls {
     private static final int CLONE_NEWNET = 0x40000000;
     private static final int O_RDONLY_CLOEXEC = 0x80000;
 
+    private static final int AF_INET = 2;
+    private static final int SOCK_DGRAM_CLOEXEC = 0x80002;
     private static final Linker LINKER = Linker.nativeLinker();
     private static final MethodHandle OPEN =
             function(
@@ -28,27 +30,48 @@ final class Syscalls {
     private static final MethodHandle CLOSE = intFunction("close", 1);
     private static final MethodHandle SETNS = intFunction("setns", 2);
     private static final MethodHandle KILL = intFunction("kill", 2);
+    private static final MethodHandle SOCKET = intFunction("socket", 3);
+    private static final MethodHandle IOCTL =
+            function(
+                    "ioctl",
+                    FunctionDescriptor.of(
+                            ValueLayout.JAVA_INT,
+                            ValueLayout.JAVA_INT,
+                            ValueLayout.JAVA_LONG,
+                            ValueLayout.ADDRESS),
+                    Linker.Option.firstVariadicArg(2));
 
     private Syscalls() {}
 
     /// Moves the calling platform thread, and no other, into the network namespace at `path`.
     static void joinNetworkNamespace(String path) {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment name = arena.allocateFrom(path);
-            int descriptor = (int) OPEN.invokeExact(name, O_RDONLY_CLOEXEC);
-            if (descriptor < 0) {
-                throw new IllegalStateException("cannot open the namespace file " + path);
+            int descriptor =
+                    checked(
+                            "open " + path,
+                            () ->
+                                    (int)
+                                            OPEN.invokeExact(
+                                                    arena.allocateFrom(path), O_RDONLY_CLOEXEC));
+            try {
+                checked("setns " + path, () -> (int) SETNS.invokeExact(descriptor, CLONE_NEWNET));
+            } finally {
+                close(descriptor);
             }
-            int result = (int) SETNS.invokeExact(descriptor, CLONE_NEWNET);
-            int closed = (int) CLOSE.invokeExact(descriptor);
-            if (result != 0 || closed != 0) {
-                throw new IllegalStateException("cannot join the network namespace " + path);
-            }
-        } catch (RuntimeException | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new IllegalStateException("setns", e);
         }
+    }
+
+    /// Returns the descriptor of a new socket in the network namespace of the calling thread.
+    static int openUdpSocket() {
+        return checked("socket", () -> (int) SOCKET.invokeExact(AF_INET, SOCK_DGRAM_CLOEXEC, 0));
+    }
+
+    static void ioctl(int descriptor, long request, MemorySegment argument) {
+        checked("ioctl", () -> (int) IOCTL.invokeExact(descriptor, request, argument));
+    }
+
+    static void close(int descriptor) {
+        checked("close", () -> (int) CLOSE.invokeExact(descriptor));
     }
 
     /// Sends a signal; false if there is no such process any more.
@@ -56,12 +79,28 @@ final class Syscalls {
         if (pid <= 1 || pid == ProcessHandle.current().pid()) {
             throw new IllegalArgumentException("refusing to signal process " + pid);
         }
+        return invoke("kill", () -> (int) KILL.invokeExact((int) pid, signal)) == 0;
+    }
+
+    private interface Call {
+        int invoke() throws Throwable;
+    }
+
+    private static int checked(String name, Call call) {
+        int result = invoke(name, call);
+        if (result < 0) {
+            throw new IllegalStateException(name + " has failed");
+        }
+        return result;
+    }
+
+    private static int invoke(String name, Call call) {
         try {
-            return (int) KILL.invokeExact((int) pid, signal) == 0;
+            return call.invoke();
         } catch (RuntimeException | Error e) {
             throw e;
         } catch (Throwable e) {
-            throw new IllegalStateException("kill", e);
+            throw new IllegalStateException(name, e);
         }
     }
 
