@@ -84,7 +84,7 @@ final class CatalogCluster implements AutoCloseable {
     /// Repeats a script until it has succeeded on each of the hosts.
     void await(Hosts hosts, String script) {
         for (int id : ids(hosts)) {
-            Await.until(
+            Await.untilSparingly(
                     script,
                     STEP,
                     () ->
@@ -150,7 +150,7 @@ final class CatalogCluster implements AutoCloseable {
     }
 
     void awaitPrimary() {
-        Await.until(
+        Await.untilSparingly(
                 "exactly one primary",
                 STEP,
                 () -> {
@@ -212,7 +212,7 @@ final class CatalogCluster implements AutoCloseable {
     /// Waits until the cluster is fully redundant and has no warnings, and assigns the [Hosts] anew. The virtual IP is moved to
     /// the primary's host, so that every row begins in the same situation.
     void awaitHealth() {
-        Await.until(
+        Await.untilSparingly(
                 "a healthy cluster",
                 STEP,
                 () ->

@@ -23,7 +23,7 @@ import org.pgwatchdog.itest.net.Safety;
 /// The property `itest.changes` is a regular expression that selects rows by their names.
 @RequiresSystemd
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Turn(databases = true, minutes = 20)
+@Turn(databases = true, minutes = 15)
 class FailoverPredictionIT {
     private CatalogCluster cluster;
 
@@ -68,7 +68,7 @@ class FailoverPredictionIT {
         cluster.client().write();
         run(change.steps);
         cluster.client().write();
-        Await.until(
+        Await.untilSparingly(
                 "the prediction '" + change.verdict + "' with '" + change.reason + "'",
                 InstalledCluster.STEP,
                 () -> cluster.predictionOtherThan(change::isPredictedBy));

@@ -1,7 +1,10 @@
 package org.pgwatchdog.itest.net;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /// Patient looking: asks again and again until nothing is wrong any more or the time is over.
@@ -23,6 +26,25 @@ public final class Await {
 
     /// Returns once `problem` finds nothing; at the end of `limit` fails with what it found last.
     public static void until(String what, Duration limit, Supplier<Optional<String>> problem) {
+        poll(
+                what,
+                limit,
+                look -> Collections.min(List.of(PAUSE.multipliedBy(1 + look / 5), PAUSE_MAX)),
+                problem);
+    }
+
+    /// As `until`, with a pause of a second. This is for lasting conditions whose check is expensive for the cluster. For example,
+    /// each request for the status makes all hosts examine their servers.
+    public static void untilSparingly(
+            String what, Duration limit, Supplier<Optional<String>> problem) {
+        poll(what, limit, _ -> LONGEST, problem);
+    }
+
+    private static void poll(
+            String what,
+            Duration limit,
+            IntFunction<Duration> pauses,
+            Supplier<Optional<String>> problem) {
         long start = System.nanoTime();
         for (int look = 0; ; look++) {
             long begun = System.nanoTime();
@@ -35,8 +57,7 @@ public final class Await {
                 throw new AssertionError(
                         what + ": not within " + limit.toMillis() + " ms: " + found.get());
             }
-            Duration pause = PAUSE.multipliedBy(1 + look / 5);
-            pause(pause.compareTo(PAUSE_MAX) < 0 ? pause : PAUSE_MAX, begun);
+            pause(pauses.apply(look), begun);
         }
     }
 
