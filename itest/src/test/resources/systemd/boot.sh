@@ -49,12 +49,8 @@ mount --bind "$checkout" "$root/checkout"
 if [ -n "$first_boot" ]; then
     # A host without services of its own: of systemd's only the journal and the temporary files.
     rm -rf "$root"/etc/systemd/system/* "$root"/var/log/journal
-    for link in "$root"/lib/systemd/system/*.target.wants/*; do
-        case ${link##*/} in
-            systemd-journald.service | systemd-journald*.socket | systemd-tmpfiles-setup.service) ;;
-            *) rm -f "$link" ;;
-        esac
-    done
+    find "$root"/lib/systemd/system/*.target.wants -mindepth 1 \
+        ! -name systemd-journald.service ! -name 'systemd-journald*.socket' ! -name systemd-tmpfiles-setup.service -delete
     rm -f "$root/lib/systemd/system/systemd-journald-audit.socket"
     # Images of containers have it, so that packages start and stop no service.
     rm -f "$root/usr/sbin/policy-rc.d"

@@ -169,15 +169,21 @@ final class InstalledCluster implements AutoCloseable {
         } else {
             machines.add(boot(address));
         }
-        createDatabase(id);
+        // The system identifier must differ from that of the lost host.
+        createDatabase(id, "");
     }
 
     /// Creates and starts an empty database cluster, as Debian's package does.
     void createDatabase(int id) {
+        String system = root.equals(THIS_SYSTEM) ? "local" : root.getFileName().toString();
+        createDatabase(id, "/checkout/itest/target/databases/%s-%d.tar".formatted(system, id));
+    }
+
+    private void createDatabase(int id, String archive) {
         sh(
                 id,
-                "pg_dropcluster %1$s main || :; pg_createcluster %1$s main -- --no-sync; systemctl daemon-reload; systemctl start postgresql"
-                        .formatted(version(id)));
+                "sh /checkout/itest/src/test/resources/systemd/empty-database.sh %s %s"
+                        .formatted(version(id), archive));
     }
 
     /// The major version of the release's PostgreSQL.
@@ -337,7 +343,7 @@ final class InstalledCluster implements AutoCloseable {
     /// IP or a second primary.
     void await(String what, Supplier<Optional<String>> problem) {
         try {
-            Await.until(what, STEP, problem);
+            Await.untilSparingly(what, STEP, problem);
         } catch (AssertionError e) {
             String violation =
                     Safety.severalHolders(network.holders())
