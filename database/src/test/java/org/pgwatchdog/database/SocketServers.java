@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.pgwatchdog.session.testing.ServerDirectories;
 
 /// A real primary (number 0) and its standbys in a temporary directory. They listen on Unix sockets only.
 ///
@@ -21,7 +22,7 @@ final class SocketServers implements AutoCloseable {
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
     private final Path programs = programs();
-    private final Path home = Files.createTempDirectory("pgwatchdog-servers");
+    private final Path home = ServerDirectories.create("pgwatchdog-servers");
 
     SocketServers(String... settings) throws Exception {
         if (IS_ROOT) {

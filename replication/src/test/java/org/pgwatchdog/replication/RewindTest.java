@@ -145,6 +145,12 @@ class RewindTest {
     void formerPrimariesAreRewoundAfterTwoFailoversWithoutACheckpoint() throws Exception {
         try (Trio trio = new Trio("max_prepared_transactions = 1").form()) {
             trio.paused = true;
+            // As after setup, checkpoints keep the WAL that a rewind needs.
+            String keep =
+                    trio.server(0).data().version() < 13 ? "wal_keep_segments" : "wal_keep_size";
+            trio.sh(
+                    "for data in d?; do echo %s = 64 >>$data/postgresql.conf; pg_ctl -D $data reload; done"
+                            .formatted(keep));
             trio.sql(0, "CHECKPOINT; CREATE TABLE filler AS SELECT generate_series(1, 100000) n");
             trio.sql(0, "INSERT INTO written VALUES (1)");
             cutOffWith(trio, "1", 1, 2);

@@ -39,6 +39,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.testing.FreePorts;
+import org.pgwatchdog.session.testing.ServerDirectories;
 
 /// Three real PostgreSQL servers on loopback, each with a [Replication] beside it, and in place of the watchdogs a backend
 /// status that the test sets. Node 0 leads. The first server is the primary; the others begin with empty directories.
@@ -85,7 +86,7 @@ final class Trio implements AutoCloseable {
     final Map<Integer, RecordCopy> copies = new ConcurrentHashMap<>();
 
     private final Path programs = programs();
-    private final Path home = Files.createTempDirectory("pgwatchdog-trio");
+    private final Path home = ServerDirectories.create("pgwatchdog-trio");
     private final List<Integer> ports = new ArrayList<>();
     private final Map<Integer, Replication> nodes = new ConcurrentHashMap<>();
 
@@ -141,7 +142,7 @@ final class Trio implements AutoCloseable {
             if (!TEMPLATES.containsKey(id)) {
                 Path data = Path.of(sh("mktemp -d -t pgwatchdog-template.XXXXXX"));
                 Runtime.getRuntime().addShutdownHook(new Thread(() -> removeTemplate(data)));
-                sh("initdb -D %s -A trust --no-sync >/dev/null".formatted(data));
+                sh("initdb -D %s -A trust --no-sync --wal-segsize=1 >/dev/null".formatted(data));
                 TEMPLATES.put(id, data);
             }
             return TEMPLATES.get(id);

@@ -15,7 +15,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// Real standbys that cannot follow: each is left as it is, named with its remedy, and the remedy works.
 @Execution(ExecutionMode.CONCURRENT)
 class TroublesTest {
-    private static final String LITTLE_LOG = "min_wal_size = 32MB\nmax_wal_size = 32MB";
+    private static final String LITTLE_LOG = "min_wal_size = 2MB\nmax_wal_size = 2MB";
 
     @Test
     void refusedRewindChangesNothingAndACopyKeepsTheOldFiles() throws Exception {
@@ -81,7 +81,7 @@ class TroublesTest {
             trio.awaitFollowing(1);
 
             trio.stopNode(0);
-            trio.slotLimit = 40 << 20;
+            trio.slotLimit = 2560 << 10;
             trio.startNode(0);
             trio.stop(2, "fast");
             trio.useUpLog(4);

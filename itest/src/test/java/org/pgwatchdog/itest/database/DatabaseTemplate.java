@@ -56,7 +56,16 @@ public final class DatabaseTemplate {
                             new Thread(() -> Command.mustRun("rm", "-rf", root.toString())));
             Command.mustRun("chown", PostgresServer.USER, root.toString());
             Path data = root.resolve("data");
-            program("initdb", "-A", "trust", "-U", PostgresServer.USER, "--no-sync", "-D", data);
+            program(
+                    "initdb",
+                    "-A",
+                    "trust",
+                    "-U",
+                    PostgresServer.USER,
+                    "--no-sync",
+                    "--wal-segsize=1",
+                    "-D",
+                    data);
             configure(data);
             // Other test runs do the same at the same time: no port, a socket of its own.
             String options = "-c listen_addresses= -k " + root;

@@ -101,7 +101,7 @@ final class PostgresHost implements AutoCloseable {
     }
 
     private static PostgresHost machine(String origin, Path binaries) throws Exception {
-        Path home = Files.createTempDirectory("pgwatchdog-pg");
+        Path home = ServerDirectories.create("pgwatchdog-pg");
         List<String> prefix = List.of();
         if ("root".equals(System.getProperty("user.name"))) {
             boolean known = Files.readString(Path.of("/etc/passwd")).contains("\npostgres:");
