@@ -35,6 +35,11 @@ final class LegacyHost {
     private MonotonicTime vipUntil = MonotonicTime.ZERO;
     private int life;
 
+    // What the node has answered after its last step. Only a step changes them, and asking is
+    // expensive.
+    private MonotonicTime deadline = MonotonicTime.ZERO;
+    private boolean lockHolder;
+
     LegacyHost(LegacyNet net, int index, LegacyConfig config) {
         this.net = net;
         this.index = index;
@@ -126,7 +131,7 @@ final class LegacyHost {
     }
 
     boolean holdsInterlock() {
-        return isRunning() && !frozen && snapshot().lockHolder();
+        return isRunning() && !frozen && lockHolder;
     }
 
     LegacySnapshot snapshot() {
@@ -163,15 +168,16 @@ final class LegacyHost {
         for (LegacyEffect effect : running.step(net.now(), event)) {
             perform(effect);
         }
+        deadline = running.deadline();
+        lockHolder = snapshot().lockHolder();
         net.check();
     }
 
     private void wake(int mine) {
-        LegacyWatchdog running = watchdog;
-        if (mine != life || running == null || halted) {
+        if (mine != life || !isRunning()) {
             return;
         }
-        if (!frozen && net.now().hasReached(running.deadline())) {
+        if (!frozen && net.now().hasReached(deadline)) {
             step(new LegacyEvent.Shared(new Event.DeadlineReached()));
         }
         net.after(Duration.ofMillis(5), () -> wake(mine));

@@ -2,7 +2,6 @@ package org.pgwatchdog.core.legacy;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
@@ -28,8 +27,7 @@ final class LegacyNet {
                     Duration.ofSeconds(10));
     private static final Duration LATENCY = Duration.ofMillis(1);
 
-    private final PriorityQueue<Task> tasks =
-            new PriorityQueue<>(Comparator.comparing(Task::at).thenComparing(Task::number));
+    private final PriorityQueue<Task> tasks = new PriorityQueue<>();
     private final List<LegacyHost> hosts = new ArrayList<>();
     private final TreeSet<String> cuts = new TreeSet<>();
     private final TreeMap<Long, Exchange> exchanges = new TreeMap<>();
@@ -38,7 +36,13 @@ final class LegacyNet {
     private long number;
     private boolean oneVip = true;
 
-    private record Task(MonotonicTime at, long number, Runnable work) {}
+    private record Task(MonotonicTime at, long number, Runnable work) implements Comparable<Task> {
+        @Override
+        public int compareTo(Task other) {
+            int byTime = at.compareTo(other.at);
+            return byTime != 0 ? byTime : Long.compare(number, other.number);
+        }
+    }
 
     private record Exchange(LegacyHost from, int life, long ask) {
         void end(LegacyEvent event) {
