@@ -160,6 +160,11 @@ public final class SystemdHost implements AutoCloseable {
         return unitsGroup.isEmpty() ? List.of() : group.pids(unitsGroup);
     }
 
+    /// For steps in which pgwatchdog must restart before its lease expires, although other clusters keep the machine busy.
+    public CpuPriority prioritizeDaemon() {
+        return new CpuPriority(() -> group.pids("system.slice/" + ShippedUnit.NAME));
+    }
+
     /// What the journal has of the unit: its own lines and systemd's about it.
     public String journal(String unit) {
         return run("journalctl", "--no-pager", "-o", "short-precise", "-u", unit).output();
