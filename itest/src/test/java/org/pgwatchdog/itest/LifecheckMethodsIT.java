@@ -76,7 +76,8 @@ class LifecheckMethodsIT extends OwnClusterScenario {
 
     /// This plan with a node of ours as the successor of a native leader.
     private static ClusterPlan followedByOurs(ClusterPlan plan) {
-        return plan.withNode(0, "wd_priority", "1");
+        boolean hasSecondNative = plan.nodes().get(1).kind() == NodeKind.NATIVE;
+        return hasSecondNative ? plan.withNode(0, "wd_priority", "1") : plan;
     }
 
     private static ClusterPlan checkedByQuery(Mix mix, NodeKind kind) {
