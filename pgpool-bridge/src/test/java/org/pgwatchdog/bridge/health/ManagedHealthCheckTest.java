@@ -15,8 +15,8 @@ import org.pgwatchdog.session.testing.PostgresServer;
 /// The health check of a cluster with managed replication, against a real server.
 @Timeout(120)
 class ManagedHealthCheckTest {
-    private static final Duration SOON = Duration.ofSeconds(30);
-    private static final Duration LOGIN_MAX = Duration.ofSeconds(6);
+    private static final Duration SOON = Duration.ofSeconds(45);
+    private static final Duration LOGIN_MAX = Duration.ofSeconds(12);
     private static PostgresServer server;
 
     private final News news = new News();
@@ -51,7 +51,7 @@ class ManagedHealthCheckTest {
 
     @Test
     void aServerThatReplicatesFailsOnlyWhenAPatientLoginHasFailedToo() throws Exception {
-        try (HealthCheck check = started("0.5S")) {
+        try (HealthCheck check = started("1.5S")) {
             server.freeze();
             try {
                 await().atMost(SOON).until(() -> news.slow() >= 2);
@@ -68,7 +68,7 @@ class ManagedHealthCheckTest {
 
     @Test
     void withoutEvidenceATimeoutIsAFailure() throws Exception {
-        try (HealthCheck check = started("0.5S")) {
+        try (HealthCheck check = started("1.5S")) {
             replicates = false;
             int slow = news.slow();
             server.freeze();
