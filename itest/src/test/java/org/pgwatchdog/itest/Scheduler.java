@@ -35,7 +35,11 @@ final class Scheduler implements ExecutionCondition {
 
     private static boolean dispatching;
 
-    private record Request(String name, int minutes, Semaphore admitted) {}
+    private record Request(Class<?> test, int minutes, Semaphore admitted) {
+        boolean sharesClusters() {
+            return DatabaseScenario.class.isAssignableFrom(test);
+        }
+    }
 
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
@@ -45,15 +49,18 @@ final class Scheduler implements ExecutionCondition {
             Class<?> test = context.getRequiredTestClass();
             Optional<Turn> turn = Optional.ofNullable(test.getAnnotation(Turn.class));
             Lane lane = turn.filter(Turn::databases).isPresent() ? DATABASES : OTHERS;
-            var request =
-                    new Request(
-                            test.getName(), turn.map(Turn::minutes).orElse(1), new Semaphore(0));
+            var request = new Request(test, turn.map(Turn::minutes).orElse(1), new Semaphore(0));
             lane.waiting.add(request);
             request.admitted().acquireUninterruptibly();
             // JUnit closes the stored value when the class has ended.
             context.getStore(PLACES).put(lane, (AutoCloseable) lane.running::decrementAndGet);
         }
         return ConditionEvaluationResult.enabled("it is this class's turn");
+    }
+
+    /// Whether a class that has not begun yet could use one of the [SharedClusters].
+    static boolean isSharedClusterWanted() {
+        return DATABASES.waiting.stream().anyMatch(Request::sharesClusters);
     }
 
     private static synchronized void prepare() {
@@ -86,7 +93,11 @@ final class Scheduler implements ExecutionCondition {
                         1,
                         Comparator.comparingInt(Request::minutes)
                                 .reversed()
-                                .thenComparing(Request::name));
+
+                                // These follow each other, so that their clusters are not idle for
+                                // long.
+                                .thenComparing(request -> !request.sharesClusters())
+                                .thenComparing(request -> request.test().getName()));
         private final AtomicInteger running = new AtomicInteger();
         private final int always;
         private final int most;

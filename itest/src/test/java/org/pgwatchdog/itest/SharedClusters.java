@@ -3,7 +3,7 @@ package org.pgwatchdog.itest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
-import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.pgwatchdog.itest.cluster.ClusterPlan;
 import org.pgwatchdog.itest.cluster.ClusterSlot;
@@ -12,8 +12,8 @@ import org.pgwatchdog.itest.cluster.ClusterSlot;
 /// than most scenarios.
 ///
 /// An idle one is not free: its pools go on checking their databases, a third of a core's work for each
-/// cluster. So at most one of a plan waits. All are closed when the run ends.
-final class SharedClusters implements BeforeAllCallback, AutoCloseable {
+/// cluster. So at most one of a plan waits. All are closed when no further class can use them.
+final class SharedClusters implements AfterAllCallback {
 
     private static final Deque<Idle> IDLE = new ArrayDeque<>();
 
@@ -42,19 +42,15 @@ final class SharedClusters implements BeforeAllCallback, AutoCloseable {
     }
 
     @Override
-    public void beforeAll(ExtensionContext context) {
-        context.getRoot()
-                .getStore(ExtensionContext.Namespace.GLOBAL)
-                .getOrComputeIfAbsent(SharedClusters.class, key -> this);
+    public void afterAll(ExtensionContext context) {
+        if (!Scheduler.isSharedClusterWanted()) {
+            closeIdle();
+        }
     }
 
-    /// Called by JUnit at the end of the run.
-    @Override
-    public void close() {
-        synchronized (SharedClusters.class) {
-            while (!IDLE.isEmpty()) {
-                IDLE.removeFirst().slot().close();
-            }
+    private static synchronized void closeIdle() {
+        while (!IDLE.isEmpty()) {
+            IDLE.removeFirst().slot().close();
         }
     }
 }
