@@ -89,6 +89,10 @@
     <skipTests>false</skipTests>
     <!-- True in the profile built. -->
     <already.built>false</already.built>
+    <!-- In the profile built, these skip the modules whose tests depend on the clock, or those whose tests only compute. -->
+    <test.skip.realTime>false</test.skip.realTime>
+    <test.skip.virtualTime>false</test.skip.virtualTime>
+    <test.skip>${test.skip.realTime}</test.skip>
     <!-- How often a failed unit test is repeated. ./test names each test that passes only then. -->
     <test.repeats>1</test.repeats>
     <!-- The machines of tests live for seconds: optimising them costs more than it brings. A module that computes has 4. -->
@@ -451,7 +455,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Tests the classes of an earlier build and writes none, so that ./test can run two Mavens side by side. -->
+      <!-- Tests the classes of an earlier build and writes none, so that ./test can run several Mavens side by side. -->
       <id>built</id>
       <properties>
         <already.built>true</already.built>
@@ -462,6 +466,10 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-compiler-plugin</artifactId>
             <configuration><skip>true</skip></configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
+            <configuration><skip>${test.skip}</skip></configuration>
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version>

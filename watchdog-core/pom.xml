@@ -13,6 +13,7 @@
 
   <properties>
     <module.descriptor.phase>package</module.descriptor.phase>
+    <test.skip>${test.skip.virtualTime}</test.skip>
   </properties>
 
   <dependencies>

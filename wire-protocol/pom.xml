@@ -16,6 +16,7 @@
     <!-- A normal build only runs the fuzz targets over their seeds; Jazzer's instrumentation would
          slow down all tests for that. -->
     <jazzer.hooks>false</jazzer.hooks>
+    <test.skip>${test.skip.virtualTime}</test.skip>
   </properties>
 
   <dependencies>
@@ -43,6 +44,8 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- The tests with damaged input cause many exceptions, whose stack traces would be mostly JUnit's frames. -->
+          <argLine>${test.argLine} -XX:MaxJavaStackTraceDepth=24</argLine>
           <useModulePath>false</useModulePath>
           <systemPropertyVariables><jazzer.hooks>${jazzer.hooks}</jazzer.hooks></systemPropertyVariables>
         </configuration>

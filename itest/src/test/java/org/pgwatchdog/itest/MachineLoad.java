@@ -6,42 +6,62 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 
-/// Says whether this machine has had CPU time to spare lately. The kernel's load average reacts too slowly for that.
+/// Says whether this machine has had CPU time to spare lately. The time of processes with a low priority counts as spare, because
+/// `./test` runs the simulations in it.
 final class MachineLoad {
     /// The interval at which [#sample] must be called.
-    static final Duration PERIOD = Duration.ofMillis(200);
+    static final Duration PERIOD = Duration.ofMillis(500);
 
-    private static final int SAMPLES = 40;
+    private static final int SAMPLES = 20;
 
-    /// Clusters work in bursts, so the CPUs are still idle at times with this many runnable threads for each of them.
-    private static final double RUNNABLE_PER_CPU = 2;
+    /// The part of the CPU time that must be spare before another class begins.
+    private static final double ROOM = 0.2;
 
-    private final Deque<Integer> runnable = new ArrayDeque<>();
+    // The columns of /proc/stat. Later columns repeat time that these contain.
+    private static final int NICE = 1;
+    private static final int IDLE = 3;
+    private static final int IO_WAIT = 4;
+    private static final int COLUMNS = 8;
+
+    private final Deque<Ticks> samples = new ArrayDeque<>();
+
+    private record Ticks(long spare, long total) {}
 
     void sample() {
         try {
-            String counts =
-                    Files.readAllLines(Path.of("/proc/loadavg")).getFirst().split(" ", -1)[3];
-            // The sampling thread does not count.
-            runnable.addLast(Integer.parseInt(counts.substring(0, counts.indexOf('/'))) - 1);
+            String allCpus = Files.readAllLines(Path.of("/proc/stat")).getFirst();
+            long[] ticks =
+                    Arrays.stream(allCpus.split(" +", -1))
+                            .skip(1)
+                            .limit(COLUMNS)
+                            .mapToLong(Long::parseLong)
+                            .toArray();
+            samples.addLast(
+                    new Ticks(
+                            ticks[NICE] + ticks[IDLE] + ticks[IO_WAIT],
+                            Arrays.stream(ticks).sum()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        if (runnable.size() > SAMPLES) {
-            runnable.removeFirst();
+        if (samples.size() > SAMPLES) {
+            samples.removeFirst();
         }
     }
 
     /// Forgets the samples, because the load is about to change.
     void reset() {
-        runnable.clear();
+        samples.clear();
     }
 
     boolean hasRoom() {
-        double limit = RUNNABLE_PER_CPU * Runtime.getRuntime().availableProcessors();
-        return runnable.size() == SAMPLES
-                && runnable.stream().mapToInt(Integer::intValue).sum() < limit * SAMPLES;
+        if (samples.size() < SAMPLES) {
+            return false;
+        }
+        Ticks first = samples.getFirst();
+        Ticks last = samples.getLast();
+        return last.spare() - first.spare() >= ROOM * (last.total() - first.total());
     }
 }

@@ -30,6 +30,13 @@ public enum DebianRelease {
         this.more = more;
     }
 
+    /// Installs the named releases ahead of the tests. `./test` runs this in the directory `itest` during the build.
+    public static void main(String[] names) throws IOException {
+        for (String name : names) {
+            valueOf(name).root();
+        }
+    }
+
     /// The release in a directory, from the archive that this machine uses.
     public Path root() throws IOException {
         return root(codename(), more);
