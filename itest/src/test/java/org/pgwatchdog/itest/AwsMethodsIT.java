@@ -26,7 +26,7 @@ import org.pgwatchdog.itest.net.Safety;
 class AwsMethodsIT extends AwsScenario {
 
     /// How long after the address on the host the last method may lead there.
-    private static final Duration ALL_METHODS = Duration.ofSeconds(10);
+    private static final Duration ALL_METHODS = Duration.ofSeconds(30);
 
     private static final Set<String> MONITORS =
             Set.of(

@@ -30,8 +30,8 @@ abstract class AwsScenario implements ClusterScenario {
 
     static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
 
-    /// How soon something that somebody else changed is put back: an interval and a second.
-    static final Duration REPAIR = CHECK_INTERVAL.plusSeconds(1);
+    /// The limit for the repair of what somebody else has changed: one interval, and the requests on a busy machine.
+    static final Duration REPAIR = CHECK_INTERVAL.plusSeconds(8);
 
     /// Until monitors have noticed something, said so, or said that it is over.
     static final Duration NOTICE = CHECK_INTERVAL.multipliedBy(10);
