@@ -81,7 +81,10 @@
     <!-- Extra Error Prone switches of a module, for example -XepExcludedPaths:…. -->
     <error-prone.extra></error-prone.extra>
     <argLine></argLine>
-    <test.forks>2</test.forks>
+    <!-- The number of JVMs for the tests of a module. Each of them loads and compiles the same classes again. -->
+    <test.forks>1</test.forks>
+    <!-- The same for modules whose tests mostly wait. -->
+    <test.forks.waiting>4</test.forks.waiting>
     <!-- A module whose longest class should begin first has another one. -->
     <test.order>filesystem</test.order>
     <!-- Tests of what changes seldom, which ./test night adds. -->
@@ -182,7 +185,6 @@
           <configuration>
             <argLine>${test.argLine}</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <!-- Many tests wait for sockets, processes and time-outs: two classes of a module at a time. -->
             <forkCount>${test.forks}</forkCount>
             <runOrder>${test.order}</runOrder>
             <excludedGroups>${test.excluded}</excludedGroups>

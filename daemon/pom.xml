@@ -13,7 +13,7 @@
 
   <properties>
     <!-- No other module is tested beside this one, and its tests mostly wait: for daemons, time limits and commands. -->
-    <test.forks>6</test.forks>
+    <test.forks>${test.forks.waiting}</test.forks>
     <!-- The longest classes are not among the last. -->
     <test.order>alphabetical</test.order>
   </properties>

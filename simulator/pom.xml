@@ -14,7 +14,6 @@
   <properties>
     <!-- Its tests compute: one machine, optimised once, runs two classes at a time (junit-platform.properties). -->
     <test.compilers>4</test.compilers>
-    <test.forks>1</test.forks>
     <test.skip>${test.skip.virtualTime}</test.skip>
   </properties>
 

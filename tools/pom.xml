@@ -16,7 +16,7 @@
     <!-- Where the launcher, the packages and users' scripts look for pgwatchdog-program.jar and its lib/. -->
     <program.directory>${project.basedir}/../daemon/target</program.directory>
     <!-- No other module is tested beside this one, and its tests mostly wait: for time limits and commands. -->
-    <test.forks>6</test.forks>
+    <test.forks>${test.forks.waiting}</test.forks>
     <!-- The longest classes are not among the last. -->
     <test.order>reversealphabetical</test.order>
   </properties>
