@@ -152,7 +152,7 @@ class ConvertConfigCommandTest {
         }
         arguments[arguments.length - more.length - 1] = first;
         System.arraycopy(more, 0, arguments, arguments.length - more.length, more.length);
-        return Commands.commandLine()
+        return Commands.commandLineFor(arguments)
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(arguments);

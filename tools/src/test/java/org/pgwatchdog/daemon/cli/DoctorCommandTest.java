@@ -25,7 +25,7 @@ class DoctorCommandTest {
     private final StringWriter err = new StringWriter();
 
     private int execute(String... arguments) {
-        return Commands.commandLine()
+        return Commands.commandLineFor(arguments)
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .execute(arguments);

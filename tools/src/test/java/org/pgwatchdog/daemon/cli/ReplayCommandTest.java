@@ -67,7 +67,7 @@ class ReplayCommandTest {
         arguments[1] = "--replay";
         arguments[2] = file;
         System.arraycopy(more, 0, arguments, 3, more.length);
-        return Commands.commandLine()
+        return Commands.commandLineFor(arguments)
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(arguments);

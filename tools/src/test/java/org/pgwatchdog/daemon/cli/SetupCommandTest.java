@@ -739,7 +739,7 @@ class SetupCommandTest {
     private int execute(String... options) {
         List<String> arguments = new ArrayList<>(List.of("setup", "--root", root.toString()));
         arguments.addAll(List.of(options));
-        return Commands.commandLine()
+        return Commands.commandLineFor("setup")
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(arguments.toArray(String[]::new));

@@ -273,7 +273,7 @@ class SetupDefaultsTest {
         StringWriter out = new StringWriter();
         PrintWriter printer = new PrintWriter(out, true);
         int exit =
-                Commands.commandLine()
+                Commands.commandLineFor("setup")
                         .setOut(printer)
                         .setErr(printer)
                         .execute(Stream.concat(common, Stream.of(options)).toArray(String[]::new));

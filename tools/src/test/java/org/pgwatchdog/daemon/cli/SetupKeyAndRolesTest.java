@@ -194,7 +194,7 @@ class SetupKeyAndRolesTest {
         out.getBuffer().setLength(0);
         PrintWriter printer = new PrintWriter(out, true);
         int exit =
-                Commands.commandLine()
+                Commands.commandLineFor("setup")
                         .setOut(printer)
                         .setErr(printer)
                         .execute(arguments.toArray(String[]::new));

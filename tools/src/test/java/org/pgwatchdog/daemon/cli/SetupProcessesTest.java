@@ -110,7 +110,7 @@ class SetupProcessesTest {
 
     private int setup(String... options) {
         PrintWriter writer = new PrintWriter(printed, true);
-        return Commands.commandLine()
+        return Commands.commandLineFor("setup")
                 .setOut(writer)
                 .setErr(writer)
                 .execute(

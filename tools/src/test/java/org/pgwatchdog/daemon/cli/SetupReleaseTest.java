@@ -110,7 +110,7 @@ class SetupReleaseTest {
         write("proc/41/cmdline", "/usr/sbin/pgpool\0-n\0");
         write("proc/41/cgroup", "0::/system.slice/pgpool2.service\n");
         int exit =
-                Commands.commandLine()
+                Commands.commandLineFor("setup")
                         .setOut(new PrintWriter(out, true))
                         .setErr(new PrintWriter(out, true))
                         .execute("setup", "--root", root.toString(), "--edit-pgpool");

@@ -104,7 +104,7 @@ final class StandInCommands implements AutoCloseable {
         var out = new StringWriter();
         var err = new StringWriter();
         int code =
-                Commands.commandLine()
+                Commands.commandLineFor(words.getFirst())
                         .setOut(new PrintWriter(out, true))
                         .setErr(new PrintWriter(err, true))
                         .execute(words.toArray(String[]::new));
