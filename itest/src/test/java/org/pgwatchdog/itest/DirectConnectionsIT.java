@@ -39,7 +39,7 @@ class DirectConnectionsIT {
     @BeforeAll
     void createCluster() throws IOException {
         cluster = new InstalledCluster(3);
-        cluster.createAsInTheReadme();
+        cluster.restoreAsInTheReadme();
         cluster.sql(0, RowWriter.SCHEMA);
         String rule =
                 new ManualPage(PAGE)

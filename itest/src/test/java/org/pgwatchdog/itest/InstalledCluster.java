@@ -198,8 +198,13 @@ final class InstalledCluster implements AutoCloseable {
 
     /// The README's cluster on the first three hosts, with backend 0 as the primary.
     void createAsInTheReadme() {
-        backends.forEach(this::createDatabase);
-        followReadme(backends);
+        SavedHosts.install(this);
+        awaitCluster(0);
+    }
+
+    /// The same from the [SavedHosts], for tests that neither reboot these hosts nor remove the package.
+    void restoreAsInTheReadme() {
+        SavedHosts.restoreOrInstall(this);
         awaitCluster(0);
     }
 

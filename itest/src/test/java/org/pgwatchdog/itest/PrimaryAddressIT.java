@@ -60,7 +60,7 @@ class PrimaryAddressIT {
     @BeforeAll
     void createCluster() throws IOException {
         cluster = new InstalledCluster(3);
-        cluster.createAsInTheReadme();
+        cluster.restoreAsInTheReadme();
         cluster.sql(0, RowWriter.SCHEMA);
         watch = new PrimaryAddressWatch(cluster.network(), ADDRESS);
         cluster.sql(0, "ALTER USER postgres PASSWORD 'secret'");

@@ -36,7 +36,7 @@ class PrimaryOnlyIT {
     @BeforeAll
     void createCluster() throws IOException {
         cluster = new InstalledCluster(3);
-        cluster.createAsInTheReadme();
+        cluster.restoreAsInTheReadme();
         cluster.sql(0, RowWriter.SCHEMA);
     }
 

@@ -26,7 +26,7 @@ abstract class ProcedureScenario {
     @BeforeAll
     final void createCluster() throws IOException {
         cluster = new InstalledCluster(3, spareAddresses());
-        cluster.createAsInTheReadme();
+        cluster.restoreAsInTheReadme();
         client = new WritingClient(cluster);
     }
 
