@@ -15,10 +15,10 @@ final class MachineLoad {
     /// The interval at which [#sample] must be called.
     static final Duration PERIOD = Duration.ofMillis(500);
 
-    private static final int SAMPLES = 20;
+    private static final int SAMPLES = 30;
 
     /// The part of the CPU time that must be spare before another class begins.
-    private static final double ROOM = 0.2;
+    private static final double ROOM = 0.3;
 
     // The columns of /proc/stat. Later columns repeat time that these contain.
     private static final int NICE = 1;

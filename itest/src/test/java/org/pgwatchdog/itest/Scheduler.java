@@ -15,14 +15,14 @@ import org.pgwatchdog.itest.cluster.BuiltPackages;
 import org.pgwatchdog.itest.net.Await;
 
 /// Decides when each test class begins, from its [Turn] and the load of the machine. An overloaded machine gains no time, and
-/// makes healthy clusters fail over. Therefore only a few classes always run, and more begin while there is CPU time to spare.
+/// makes healthy clusters fail over. Therefore only one class of each lane always runs, and more begin while there is CPU time to spare.
 ///
 /// JUnit gives each class a thread at once, and the class waits here. This is an execution condition, so that the wait does not
 /// count as time of the class.
 final class Scheduler implements ExecutionCondition {
     private static final Lane DATABASES =
-            new Lane(1, Integer.getInteger("itest.parallel.databases", 3));
-    private static final Lane OTHERS = new Lane(2, Integer.getInteger("itest.parallel.others", 5));
+            new Lane(Integer.getInteger("itest.parallel.databases", 3));
+    private static final Lane OTHERS = new Lane(Integer.getInteger("itest.parallel.others", 5));
 
     /// Spare time goes to the first of these that can use it. The classes with databases take longer in all.
     private static final List<Lane> LANES = List.of(DATABASES, OTHERS);
@@ -99,18 +99,16 @@ final class Scheduler implements ExecutionCondition {
                                 .thenComparing(request -> !request.sharesClusters())
                                 .thenComparing(request -> request.test().getName()));
         private final AtomicInteger running = new AtomicInteger();
-        private final int always;
+
         private final int most;
 
-        /// @param always how many classes run whatever the load is
-        Lane(int always, int most) {
-            this.always = Math.min(always, most);
+        Lane(int most) {
             this.most = most;
         }
 
         /// Lets the next class begin if there is a place for it.
         boolean admit(boolean hasRoom) {
-            if (waiting.isEmpty() || running.get() >= (hasRoom ? most : always)) {
+            if (waiting.isEmpty() || running.get() >= (hasRoom ? most : 1)) {
                 return false;
             }
             running.incrementAndGet();
