@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
+import org.pgwatchdog.itest.net.LocalHttp;
 import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.net.TestHosts;
 import org.pgwatchdog.itest.systemd.OperatorHosts;
@@ -94,12 +95,17 @@ final class MigratingCluster {
     }
 
     private Optional<String> missingNodes(int host) {
-        Command status = hosts.machine(host).run("pgwatchdog", "status", "--json");
-        if (!status.output().startsWith("{")) {
-            return Optional.of(status.toString());
+        Optional<String> status =
+                LocalHttp.get(
+                        network().host(host),
+                        InstalledCluster.HTTP_PORT,
+                        "/status",
+                        Duration.ofSeconds(10));
+        if (status.isEmpty()) {
+            return Optional.of("the node does not answer");
         }
         List<String> states =
-                JsonParser.parseString(status.output())
+                JsonParser.parseString(status.get())
                         .getAsJsonObject()
                         .getAsJsonArray("nodes")
                         .asList()
@@ -107,9 +113,7 @@ final class MigratingCluster {
                         .map(node -> node.getAsJsonObject().get("state").getAsString())
                         .sorted()
                         .toList();
-        return states.equals(List.of("LEADER", "STANDBY", "STANDBY"))
-                ? Optional.empty()
-                : Optional.of(hosts.status(host));
+        return states.equals(List.of("LEADER", "STANDBY", "STANDBY")) ? Optional.empty() : status;
     }
 
     /// Detaches a standby through the Pgpool-II of one host, and waits until all have done so.
@@ -121,11 +125,18 @@ final class MigratingCluster {
         change(host, "pcp_attach_node", true);
     }
 
-    /// The request is repeated only in a cluster without pgwatchdog. With the short deadtime, built-in watchdogs can declare a
+    /// An accepted request is repeated only in a cluster without pgwatchdog. With the short deadtime, built-in watchdogs can declare a
     /// returning one lost before its first heartbeat, and they drop requests until it has joined again.
     private void change(int host, String program, boolean attached) {
         String request = SCRIPT + " pcp " + program + " " + STANDBY;
-        hosts.shell(host, request);
+        // Pgpool-II restarts its PCP process after the previous change, and then closes the
+        // connection.
+        await(
+                program,
+                () ->
+                        Optional.of(hosts.machine(host).type(PATIENCE, request))
+                                .filter(MigratingCluster::wasDisconnected)
+                                .map(Command::output));
         if (migrated.isEmpty()) {
             await(
                     "the effect of " + program,
@@ -137,6 +148,14 @@ final class MigratingCluster {
                     });
         }
         awaitStandby(attached);
+    }
+
+    private static boolean wasDisconnected(Command request) {
+        if (request.output().contains("unable to read data from socket")) {
+            return true;
+        }
+        request.orThrow();
+        return false;
     }
 
     private void awaitStandby(boolean attached) {
