@@ -52,6 +52,8 @@ if [ -n "$first_boot" ]; then
     find "$root"/lib/systemd/system/*.target.wants -mindepth 1 \
         ! -name systemd-journald.service ! -name 'systemd-journald*.socket' ! -name systemd-tmpfiles-setup.service -delete
     rm -f "$root/lib/systemd/system/systemd-journald-audit.socket"
+    # Each reload of systemd runs these, but the host has no devices, consoles or kernel command line of its own.
+    find "$root"/lib/systemd/system-generators -name 'systemd-*' ! -name '*-fstab-*' ! -name '*-sysv-*' -delete
     # Images of containers have it, so that packages start and stop no service.
     rm -f "$root/usr/sbin/policy-rc.d"
     # The index of manual pages would be made anew at each installation.

@@ -124,7 +124,8 @@ final class InstalledCluster implements AutoCloseable {
                 "mkdir -p %1$s; mount --bind /checkout/itest/%2$s %1$s; chown postgres: %1$s";
         machine.run("sh", "-ec", mount.formatted(SHARED, shared)).orThrow();
         // A test host begins without enabled units, whereas Debian's packages enable theirs.
-        machine.run("systemctl", "enable", "postgresql", "pgpool2").orThrow();
+        // Their System V links exist already, and renewing them would reload systemd four times.
+        machine.run("env", "SYSTEMCTL_SKIP_SYSV=1", "systemctl", "enable", "postgresql", "pgpool2").orThrow();
         return machine;
     }
 
