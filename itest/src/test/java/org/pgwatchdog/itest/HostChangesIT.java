@@ -108,9 +108,7 @@ class HostChangesIT extends ProcedureScenario {
 
         for (int id : leaderLast()) {
             assertThat(cluster.type(id, setup)).contains("next: " + commands.getLast());
-            try (var _ = cluster.machine(id).prioritizeDaemon()) {
-                cluster.type(id, commands.getLast());
-            }
+            cluster.type(id, commands.getLast());
             awaitJoined(id);
         }
         assertThat(refusal(0, setup + ",pg5")).contains("node 3 (pg3) has not joined");

@@ -125,7 +125,8 @@ final class InstalledCluster implements AutoCloseable {
         machine.run("sh", "-ec", mount.formatted(SHARED, shared)).orThrow();
         // A test host begins without enabled units, whereas Debian's packages enable theirs.
         // Their System V links exist already, and renewing them would reload systemd four times.
-        machine.run("env", "SYSTEMCTL_SKIP_SYSV=1", "systemctl", "enable", "postgresql", "pgpool2").orThrow();
+        machine.run("env", "SYSTEMCTL_SKIP_SYSV=1", "systemctl", "enable", "postgresql", "pgpool2")
+                .orThrow();
         return machine;
     }
 
@@ -225,7 +226,11 @@ final class InstalledCluster implements AutoCloseable {
                                 BuiltPackages.ON_HOSTS,
                                 KEY,
                                 commands.replace("192.0.2.10", network.vip()));
-        Command typed = machine(id).type(STEP, script);
+        Command typed;
+        try (var _ =
+                commands.contains("restart pgwatchdog") ? machine(id).prioritizeDaemon() : null) {
+            typed = machine(id).type(STEP, script);
+        }
         System.out.printf("itest: pg%d# %s%n%s", id + 1, commands.strip() + "\n", typed.output());
         if (!typed.succeeded()) {
             String serverLog = sh(id, "tail -n 60 /var/log/postgresql/*.log || :");

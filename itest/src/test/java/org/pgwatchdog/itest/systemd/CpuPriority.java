@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 /// While it is open, gives the processes of a unit as much CPU time as they would get on a machine of their own. They keep that
 /// priority until they exit.
 ///
-/// The kernel divides CPU time among sessions, so `Nice=` in the unit would have no effect; see "autogroup" in sched(7).
+/// The kernel divides CPU time among sessions, so `Nice=` in the unit has no effect on a test host; see "autogroup" in sched(7).
 public final class CpuPriority implements AutoCloseable {
     private static final String NICE = "-15";
     private static final int PERIOD_MILLIS = 50;
