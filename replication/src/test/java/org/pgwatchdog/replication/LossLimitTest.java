@@ -163,7 +163,9 @@ class LossLimitTest {
             trio.paused = true;
             trio.cutOff(0);
             trio.cutOff(2);
-            trio.sql(1, "BEGIN; INSERT INTO written SELECT generate_series(1, 100000); ROLLBACK");
+            trio.sql(1, "BEGIN; INSERT INTO written SELECT generate_series(1, 5000); ROLLBACK");
+            // This commit flushes the WAL, whose last segment is not complete and so not archived.
+            trio.sql(1, "SELECT pg_logical_emit_message(true, '', '')");
             trio.stop(1, "immediate");
             assertThat(trio.failOver(2).text()).startsWith("backend 2 is promoted");
             trio.sql(2, "INSERT INTO written VALUES (7); SELECT pg_switch_wal()");
