@@ -376,6 +376,7 @@
                   <exclude>**/bridge/ipc/WdCliTest.java</exclude>
                   <exclude>**/bridge/pcp/ConvertedConfTest.java</exclude>
                   <exclude>**/bridge/pcp/NativePgpoolTest.java</exclude>
+                  <exclude>**/bridge/pcp/PcpClientPatienceTest.java</exclude>
                   <exclude>**/bridge/pcp/PcpServerLimitsTest.java</exclude>
                   <exclude>**/bridge/pcp/StockToolsTest.java</exclude>
                   <exclude>**/bridge/pool/PoolWatchTest.java</exclude>
@@ -396,14 +397,19 @@
                   <exclude>**/daemon/cli/StepProcessTest.java</exclude>
                   <exclude>**/daemon/cli/SwitchoverCommandTest.java</exclude>
                   <exclude>**/daemon/cli/VipCommandTest.java</exclude>
+                  <exclude>**/daemon/control/ControlSocketTest.java</exclude>
                   <exclude>**/daemon/control/NotifySpoolTest.java</exclude>
                   <exclude>**/daemon/demo/DemoPostgresTest.java</exclude>
                   <exclude>**/daemon/doctor/DoctorTest.java</exclude>
                   <exclude>**/daemon/drift/DriftWatchTest.java</exclude>
+                  <exclude>**/daemon/http/HttpEndpointTest.java</exclude>
                   <exclude>**/daemon/loop/LegacyFlightsTest.java</exclude>
                   <exclude>**/daemon/loop/SimulatedFlightsTest.java</exclude>
                   <exclude>**/daemon/peer/HostilePeerTest.java</exclude>
+                  <exclude>**/daemon/peer/PeerMeshTest.java</exclude>
+                  <exclude>**/daemon/peer/TlsPeerTest.java</exclude>
                   <exclude>**/daemon/reach/ClientLoginTest.java</exclude>
+                  <exclude>**/daemon/wiring/PrimaryAddressAtAwsTest.java</exclude>
                   <exclude>**/database/PrimaryFence*Test.java</exclude>
                   <exclude>**/database/ShutdownTest.java</exclude>
                   <exclude>**/lifecheck/LifecheckTest.java</exclude>
@@ -417,18 +423,21 @@
                   <exclude>**/replication/FailoverTest.java</exclude>
                   <exclude>**/replication/LeavingTest.java</exclude>
                   <exclude>**/replication/LossLimitTest.java</exclude>
+                  <exclude>**/replication/PrerequisitesTest.java</exclude>
                   <exclude>**/replication/PrimaryComparisonTest.java</exclude>
                   <exclude>**/replication/RestoredServerTest.java</exclude>
                   <exclude>**/replication/RewindTest.java</exclude>
                   <exclude>**/replication/RollingRestartTest.java</exclude>
                   <exclude>**/replication/ServerReadinessTest.java</exclude>
                   <exclude>**/replication/SessionDefaultsTest.java</exclude>
+                  <exclude>**/replication/SlowServersTest.java</exclude>
                   <exclude>**/replication/SwitchoverTest.java</exclude>
                   <exclude>**/replication/SynchronousReplicationTest.java</exclude>
                   <exclude>**/replication/TroublesTest.java</exclude>
                   <exclude>**/replication/VolumesTest.java</exclude>
                   <exclude>**/session/FailureKindTest.java</exclude>
                   <exclude>**/session/LoginLineTest.java</exclude>
+                  <exclude>**/session/ServerAddressesTest.java</exclude>
                   <exclude>**/simulator/*Mutants*Test.java</exclude>
                   <exclude>**/simulator/*SeedsTest.java</exclude>
                   <exclude>**/simulator/ChangingConfigsTest.java</exclude>
@@ -438,7 +447,10 @@
                   <exclude>**/simulator/HandOversTest.java</exclude>
                   <exclude>**/simulator/LateWritesTest.java</exclude>
                   <exclude>**/simulator/LostGuardsTest.java</exclude>
+                  <exclude>**/simulator/MessageCacheTest.java</exclude>
+                  <exclude>**/simulator/NewClustersTest.java</exclude>
                   <exclude>**/simulator/RestartsTest.java</exclude>
+                  <exclude>**/simulator/ShorterLeasesTest.java</exclude>
                   <exclude>**/simulator/SuccessionTest.java</exclude>
                   <exclude>**/simulator/replication/*Test.java</exclude>
                   <exclude>**/vip/IfCommandScriptTest.java</exclude>
@@ -449,6 +461,7 @@
                   <exclude>**/vip/aws/StandInTest.java</exclude>
                   <exclude>**/wire/fuzz/*Test.java</exclude>
                   <exclude>**/wire/legacy/LegacyHostileInputTest.java</exclude>
+                  <exclude>**/wire/pcp/PcpVectorsTest.java</exclude>
                 </excludes>
               </configuration>
             </plugin>
