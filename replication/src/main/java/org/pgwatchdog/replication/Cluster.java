@@ -63,6 +63,11 @@ public interface Cluster {
     /// @return why not; empty if it is done
     Optional<String> switchOver(int successor);
 
+    /// Whether the local Pgpool-II is still being changed to use the cluster's primary. Returns at once.
+    default boolean isPoolBehind() {
+        return false;
+    }
+
     /// Runs a short step on the leader while all nodes are in maintenance mode and new client connections wait.
     default Reply inMaintenance(Supplier<Reply> step) {
         return Reply.failed(-1, "this command needs the running pgwatchdog");

@@ -22,6 +22,9 @@ record Switchover(Databases databases, Cluster cluster) {
     /// How long the answer waits for the old primary to follow.
     private static final Duration RETURN = Duration.ofSeconds(20);
 
+    /// How long it then waits for the leader's Pgpool-II, which can close a new connection until it has changed its backends.
+    private static final Duration POOL_CHANGE = Duration.ofSeconds(10);
+
     /// @param wanted negative for the standby with the highest priority that has replayed most
     /// @param oldReturns false if the host of the old primary is shutting down
     Reply run(int wanted, boolean oldReturns) throws StepFailure {
@@ -81,15 +84,16 @@ record Switchover(Databases databases, Cluster cluster) {
                         () ->
                                 cluster.view().isAttached(old)
                                         && databases.look(old).streamsFrom(successor));
+        boolean served = Polling.until(POOL_CHANGE, () -> !cluster.isPoolBehind());
         return Reply.done(
                 successor,
                 "backend "
                         + successor
                         + " is the primary now; backend "
                         + old
-                        + (back
-                                ? " follows it"
-                                : " does not follow it yet; see pgwatchdog status"));
+                        + (back ? " follows it" : " does not follow it yet")
+                        + (served ? "" : "; the leader's Pgpool-II is still changing its backends")
+                        + (back && served ? "" : "; see pgwatchdog status"));
     }
 
     /// Shortens the shutdown checkpoint, for which clients wait. On a full disk, a checkpoint crashes the server. That does no

@@ -62,4 +62,18 @@ final class SwitchoverTest {
                     .isEqualTo(checkpoints);
         }
     }
+
+    @Test
+    void theAnswerWaitsForTheLeadersPgpool() throws Exception {
+        try (Trio trio = new Trio().form()) {
+            trio.poolBehind.set(5);
+
+            Reply reply = trio.leader().carryOut(Order.of(Order.Kind.SWITCH_OVER, -1, 1));
+
+            assertThat(reply.text())
+                    .startsWith("backend 1 is the primary now")
+                    .doesNotContain("Pgpool-II");
+            assertThat(trio.poolBehind).hasValue(0);
+        }
+    }
 }

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -77,6 +78,9 @@ final class Trio implements AutoCloseable {
 
     /// The results of the readiness checks, which only a daemon collects.
     volatile Optional<EvidenceSource> evidence = Optional.empty();
+
+    /// How many more times the leader reports that its Pgpool-II is still changing its backends.
+    final AtomicInteger poolBehind = new AtomicInteger();
 
     long slotLimit = 1L << 30;
     boolean autoCopy;
@@ -548,6 +552,11 @@ final class Trio implements AutoCloseable {
             return Optional.of(failOver(successor))
                     .filter(reply -> !reply.succeeded())
                     .map(reply -> reply.failure().toString());
+        }
+
+        @Override
+        public boolean isPoolBehind() {
+            return poolBehind.getAndUpdate(times -> Math.max(0, times - 1)) > 0;
         }
 
         @Override

@@ -372,6 +372,11 @@ final class NodeCluster implements Cluster, Nodes {
         return refusal;
     }
 
+    @Override
+    public boolean isPoolBehind() {
+        return bridge.isPoolBehind();
+    }
+
     RestartNotices restarts() {
         return restarts;
     }

@@ -86,6 +86,11 @@ public final class BridgeEngine {
         return state.isPrimaryOnly();
     }
 
+    /// Whether the local pool is still being changed to use the cluster's primary. False if it cannot be reached or changed.
+    public boolean isPoolBehind() {
+        return reconciler.hasYetToUse(state.backends().primary());
+    }
+
     private boolean failsOver() {
         return !execution.isIdle();
     }

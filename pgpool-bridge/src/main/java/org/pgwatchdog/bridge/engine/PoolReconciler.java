@@ -79,6 +79,14 @@ final class PoolReconciler {
         return serves(backend) && state.backends().isDown(backend);
     }
 
+    /// Whether the pool can be changed, and has another primary or has not completed a change.
+    boolean hasYetToUse(int primary) {
+        return state.settings().canApply()
+                && reachable
+                && last != null
+                && (change != null || last.primary() != primary);
+    }
+
     /// Whether clients of the pool may still write to a primary that is being replaced.
     boolean servesReplaced() {
         return serves(state.replaced());

@@ -50,6 +50,7 @@ public final class PoolBridge implements AutoCloseable {
             new AtomicReference<>(new CompletableFuture<>());
     private final Thread thread;
     private volatile boolean closed;
+    private volatile boolean poolBehind;
 
     /// Writes pgpool's status file, whose disk may hang. Only the latest status waits for its turn.
     private final ThreadPoolExecutor statusFile =
@@ -166,6 +167,11 @@ public final class PoolBridge implements AutoCloseable {
         return enqueue(caller -> new BridgeEvent.SwitchoverWanted(caller, successor));
     }
 
+    /// The result of [BridgeEngine#isPoolBehind] after the last step. It is up to date when a caller gets its answer.
+    public boolean isPoolBehind() {
+        return poolBehind;
+    }
+
     private CompletionStage<Answer> enqueue(java.util.function.LongFunction<BridgeEvent> event) {
         long caller = lastCaller.incrementAndGet();
         CompletableFuture<Answer> answer = new CompletableFuture<>();
@@ -187,7 +193,9 @@ public final class PoolBridge implements AutoCloseable {
             try {
                 BridgeEvent event = queue.poll(untilDeadline(), TimeUnit.NANOSECONDS);
                 BridgeEvent next = event == null ? new BridgeEvent.Tick() : event;
-                engine.step(clock.get(), next).forEach(this::carryOut);
+                List<BridgeAction> actions = engine.step(clock.get(), next);
+                poolBehind = engine.isPoolBehind();
+                actions.forEach(this::carryOut);
             } catch (InterruptedException _) {
                 return;
             } catch (RuntimeException | Error fault) {

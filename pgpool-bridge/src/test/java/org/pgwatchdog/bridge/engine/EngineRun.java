@@ -337,4 +337,8 @@ final class EngineRun {
                 backend,
                 FailoverRequest.PROMOTE | FailoverRequest.CONFIRMED | FailoverRequest.SWITCHOVER);
     }
+
+    boolean isPoolBehind() {
+        return engine.isPoolBehind();
+    }
 }

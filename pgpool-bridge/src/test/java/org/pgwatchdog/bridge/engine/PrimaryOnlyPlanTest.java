@@ -56,6 +56,37 @@ final class PrimaryOnlyPlanTest {
     }
 
     @Test
+    void poolIsBehindUntilBothHalvesOfTheExchangeAreDone() {
+        run.follows("uuu", 0);
+        run.seen("add", 0);
+        assertThat(run.isPoolBehind()).isFalse();
+
+        run.bookHeard("duu", 2);
+        assertThat(run.isPoolBehind()).isTrue();
+        run.poolAnswers(true);
+        run.seen("ada", 0);
+        assertThat(run.isPoolBehind()).isTrue();
+        run.seen("ada", 2);
+        assertThat(run.isPoolBehind()).isTrue();
+        run.poolAnswers(true);
+        run.seen("dda", 2);
+        assertThat(run.isPoolBehind()).isFalse();
+    }
+
+    @Test
+    void nobodyWaitsForAPoolThatDoesNotAnswer() {
+        run.follows("uuu", 0);
+        run.seen("add", 0);
+        run.bookHeard("duu", 2);
+
+        for (int query = 0; query < EngineLimits.FAILED_LOOKS_MAX; query++) {
+            run.send(new BridgeEvent.PoolLost("connection refused"));
+        }
+
+        assertThat(run.isPoolBehind()).isFalse();
+    }
+
+    @Test
     void primaryThatIsStillInRecoveryGetsNoClients() {
         run.follows("uuu", 0);
         run.seen("add", -1);
