@@ -14,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Pattern;
+import org.pgwatchdog.command.PidFiles;
 import org.pgwatchdog.lifecheck.LifecheckLimits;
 import org.pgwatchdog.lifecheck.LocalPgpoolSettings;
 import org.pgwatchdog.lifecheck.detect.PortSight;
@@ -46,7 +47,7 @@ public final class LocalPgpoolProbe {
         this.settings = settings;
     }
 
-    /// Reads the pid file and checks whether the process is alive. A zombie counts as dead.
+    /// Reads the pid file and checks whether the process that wrote it is running.
     public ProcessSight process() {
         if (settings.pidFile().isEmpty()) {
             return new ProcessSight.NotWatched();
@@ -69,19 +70,9 @@ public final class LocalPgpoolProbe {
             return new ProcessSight.NoPid("the pid file " + file + " contains no process id");
         }
         long pid = Long.parseLong(text);
-        return isAlive(pid) ? new ProcessSight.Running(pid) : new ProcessSight.Gone(pid);
-    }
-
-    /// A zombie is dead, but its parent has not waited for it yet. This happens in containers without an init process.
-    private static boolean isAlive(long pid) {
-        try {
-            String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
-            int afterName = stat.lastIndexOf(") ");
-            return !stat.startsWith("Z", afterName + 2);
-        } catch (IOException _) {
-            // The process is gone, or the mount option hidepid hides it.
-            return ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isPresent();
-        }
+        return PidFiles.isWriterRunning(file, pid, "pgpool")
+                ? new ProcessSight.Running(pid)
+                : new ProcessSight.Gone(pid);
     }
 
     /// Whether the pgpool surely does not run: neither its process nor one that a killed pgpool left behind.

@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +54,35 @@ class LocalProbesTest {
         long pid = ProcessHandle.current().pid();
         Path file = Files.writeString(directory.resolve("native.pid"), pid + "\0");
         assertThat(probe(file, 0).process()).isEqualTo(new ProcessSight.Running(pid));
+    }
+
+    /// In a container, a thread of the daemon can have the ID that Pgpool-II has on the host.
+    @Test
+    void threadWithTheSameIdIsNotPgpool() throws IOException {
+        long thread =
+                Long.parseLong(Path.of("/proc/thread-self").toRealPath().getFileName().toString());
+        Path file = Files.writeString(directory.resolve("pgpool.pid"), thread + "\0");
+
+        assertThat(probe(file, 0).process()).isEqualTo(new ProcessSight.Gone(thread));
+    }
+
+    /// Either the ID has been reused, or the clock has been set forward.
+    @ParameterizedTest
+    @CsvSource({"backup, false", "pgpool, true"})
+    void processThatIsNewerThanThePidFileIsJudgedByItsName(String name, boolean isPgpool)
+            throws Exception {
+        Path program = Files.createSymbolicLink(directory.resolve(name), Path.of("/bin/sh"));
+        Process process = new ProcessBuilder(program.toString(), "-c", "echo; read line").start();
+        try {
+            assertThat(process.getInputStream().read()).isEqualTo('\n');
+            Path file = Files.writeString(directory.resolve("pgpool.pid"), process.pid() + "\0");
+            Files.setLastModifiedTime(file, FileTime.fromMillis(0));
+
+            assertThat(probe(file, 0).process() instanceof ProcessSight.Running)
+                    .isEqualTo(isPgpool);
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.PidFiles;
 import org.pgwatchdog.core.model.BackendState;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.slf4j.Logger;
@@ -41,7 +42,7 @@ public record PoolTraces(Path pidFile, Path statusFile) {
 
     /// Identifies the running pgpool by process id and start time; empty if they cannot be found out.
     public Optional<String> incarnation() {
-        return pid().flatMap(ProcessHandle::of)
+        return running()
                 .map(process ->
                         process.pid()
                                 + "@"
@@ -51,7 +52,7 @@ public record PoolTraces(Path pidFile, Path statusFile) {
     /// Whether the running pgpool has served clients with a backend status of its own: it has attached or detached a backend
     /// since it started, or started long ago. False if that cannot be found out.
     boolean hasServedAlone() {
-        return pid().flatMap(ProcessHandle::of)
+        return running()
                 .flatMap(process -> process.info().startInstant())
                 .filter(start ->
                         isWrittenAfter(start.plus(START))
@@ -62,7 +63,7 @@ public record PoolTraces(Path pidFile, Path statusFile) {
     /// Whether the running pgpool has written the status file. Otherwise, the file is a leftover or belongs to another instance.
     boolean isStatusFileCurrent() {
         // The start time that the kernel reports can be up to a second early, but not late.
-        return pid().flatMap(ProcessHandle::of)
+        return running()
                 .flatMap(process -> process.info().startInstant())
                 .filter(this::isWrittenAfter)
                 .isPresent();
@@ -142,7 +143,7 @@ public record PoolTraces(Path pidFile, Path statusFile) {
 
     /// The main process of the running pgpool.
     Optional<PoolProcess> main() {
-        return pid().flatMap(ProcessHandle::of).map(process -> new PoolProcess(process.pid()));
+        return running().map(process -> new PoolProcess(process.pid()));
     }
 
     /// The running pgpool and the processes that it has started; empty if it does not run.
@@ -150,6 +151,11 @@ public record PoolTraces(Path pidFile, Path statusFile) {
         return main().stream()
                 .flatMap(main -> Stream.concat(Stream.of(main), main.children().stream()))
                 .toList();
+    }
+
+    private Optional<ProcessHandle> running() {
+        return pid().filter(pid -> PidFiles.isWriterRunning(pidFile, pid, "pgpool"))
+                .flatMap(ProcessHandle::of);
     }
 
     /// Natives write the number, sometimes followed by a NUL or a line end.

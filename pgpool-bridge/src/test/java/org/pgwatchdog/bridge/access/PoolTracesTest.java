@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,16 @@ class PoolTracesTest {
     void theFileOfARunningPoolIsItsOwn() throws IOException {
         Files.writeString(pidFile, ProcessHandle.current().pid() + "\0");
         assertThat(after("up\ndown\nup\n")).isEqualTo("up\ndown\nup\n");
+    }
+
+    /// The main process can be suspended with a signal, which must not reach another program.
+    @Test
+    void aLaterProcessWithTheSameIdIsNotThePool() throws IOException {
+        Files.writeString(pidFile, ProcessHandle.current().pid() + "\0");
+        Files.setLastModifiedTime(pidFile, FileTime.fromMillis(0));
+
+        assertThat(new PoolTraces(pidFile, statusFile).processes()).isEmpty();
+        assertThat(after("up\ndown\nup\n")).isEqualTo("up\nup\ndown\n");
     }
 
     @Test
