@@ -33,6 +33,16 @@ record ClusterTakeover(List<View> views) {
             return done.or(() -> Optional.of(fact)).flatMap(HistoryEntry::takeover).orElseThrow();
         }
 
+        boolean isBefore(View other) {
+            return fact.stamp().compareTo(other.fact.stamp()) < 0;
+        }
+
+        boolean supersedes(View other) {
+            return node == other.node
+                    && other.isBefore(this)
+                    && takeover().to() != other.takeover().to();
+        }
+
         /// False if the node only found an existing leader when it started or came back.
         boolean isFirstHand() {
             return takeover().from().isPresent() || takeover().to() == node;
@@ -47,13 +57,13 @@ record ClusterTakeover(List<View> views) {
         all.sort(Comparator.comparing((View view) -> view.fact().stamp()));
         List<List<View>> groups = new ArrayList<>();
         for (View view : all.stream().filter(View::isFirstHand).toList()) {
-            if (!joined(groups, view)) {
+            if (!joined(groups, view, all)) {
                 groups.add(new ArrayList<>(List.of(view)));
             }
         }
         boolean nothingElse = groups.isEmpty();
         for (View view : all.stream().filter(one -> !one.isFirstHand()).toList()) {
-            if (!joined(groups, view) && nothingElse) {
+            if (!joined(groups, view, all) && nothingElse) {
                 groups.add(new ArrayList<>(List.of(view)));
             }
         }
@@ -108,9 +118,9 @@ record ClusterTakeover(List<View> views) {
                                 .findFirst());
     }
 
-    private static boolean joined(List<List<View>> groups, View view) {
+    private static boolean joined(List<List<View>> groups, View view, List<View> all) {
         for (List<View> group : groups.reversed()) {
-            if (belongs(group, view)) {
+            if (belongs(group, view, all)) {
                 group.add(view);
                 return true;
             }
@@ -118,7 +128,7 @@ record ClusterTakeover(List<View> views) {
         return false;
     }
 
-    private static boolean belongs(List<View> group, View view) {
+    private static boolean belongs(List<View> group, View view, List<View> all) {
         View first = group.getFirst();
         long term = view.takeover().term();
         long groupTerm = first.takeover().term();
@@ -127,7 +137,17 @@ record ClusterTakeover(List<View> views) {
                         <= SAME_TAKEOVER.toMillis();
         return first.takeover().to() == view.takeover().to()
                 && group.stream().noneMatch(one -> one.node() == view.node())
-                && ((term > 0 && groupTerm > 0) ? term == groupTerm : near);
+                && ((term > 0 && groupTerm > 0)
+                        ? term == groupTerm
+                        : near && !isSuperseded(group, view, all));
+    }
+
+    /// Whether a node of the group had learned of another leader before this view. The same node can lead twice in a short time, for
+    /// example first as a built-in watchdog, which has no term and no view of its own.
+    private static boolean isSuperseded(List<View> group, View view, List<View> all) {
+        return all.stream()
+                .filter(next -> next.isBefore(view))
+                .anyMatch(next -> group.stream().anyMatch(next::supersedes));
     }
 
     private static List<View> viewsOf(PeerHistory peerHistory) {

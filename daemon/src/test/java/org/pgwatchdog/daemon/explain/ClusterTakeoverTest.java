@@ -61,6 +61,18 @@ class ClusterTakeoverTest {
         assertThat(found()).extracting(one -> one.views().size()).containsExactly(1, 2);
     }
 
+    /// `switchover` waits until the newest takeover says that its leader has acquired the virtual IP.
+    @Test
+    void aNodeThatLeadsAgainAfterItsMigrationBeginsAnotherTakeover() {
+        zero.sees(1_000, Optional.of(1), 2, 0, 0, 900)
+                .sees(15_000, Optional.of(2), 0, 1, 14_000, 14_900);
+        two.sees(30_000, ZERO, 2, 2, 29_000, 29_900).done(30_100, 30_000, ZERO, 2, 29_000, 29_900);
+        zero.sees(30_010, ZERO, 2, 2, 29_000, 29_900);
+
+        assertThat(found()).extracting(ClusterTakeover::term).containsExactly(2L, 1L, 0L);
+        assertThat(found().getFirst().main().takeover().acquire()).isPresent();
+    }
+
     @Test
     void whoOnlyFindsALeaderMakesNoTakeover() {
         one.sees(1_000, ZERO, 1, 4, 0, 900);
