@@ -27,6 +27,22 @@ class PatroniIT {
         }
     }
 
+    /// The kernel of the former primary still accepts connections, so Pgpool-II waits for it while it attaches the successor.
+    @Test
+    void detachedStandbyThatPatroniPromotesInPlaceOfAFrozenPrimaryGetsTheWrites() throws Exception {
+        try (var hosts = OperatorHosts.boot(DebianRelease.TRIXIE)) {
+            begin(hosts);
+            hosts.type(SCRIPT, "detach", 1);
+            hosts.awaitBackends(2, "up primary", "down standby", "up standby");
+            hosts.type(SCRIPT, "nofailover", 2);
+
+            hosts.shell(0, "systemctl kill -s STOP patroni");
+
+            hosts.awaitBackends(2, "down standby", "up primary", "up standby");
+            hosts.awaitWrites(2);
+        }
+    }
+
     /// The pools' own health check would take longer than this test waits.
     @Test
     void standbyThatPatroniPromotesInPlaceOfAStoppedPrimaryGetsTheWrites() throws Exception {

@@ -73,13 +73,23 @@ final class StuckPool {
     /// Pgpool-II connects to every attached backend when it searches for the primary. If a second host is lost meanwhile,
     /// it retries that connection for half a minute, and handles the request to detach that backend only afterwards.
     /// If the connection was already established, it waits for the answer without a time limit. Therefore, if aborting the
-    /// connection attempts does not help, the established connections are reset as well.
+    /// connection attempts does not help, the established connections are reset as well. The same happens with the failed
+    /// primary itself if its successor has to be attached first.
+    ///
+    /// Without `manage_replication`, healthy standbys count as detached until `follow_primary_command` has run, so their sessions stay.
     private void abortSearchOfLostBackends(Optional<PoolView> view) {
         List<Integer> lost =
                 state.backends().down().stream()
                         .filter(id -> view.filter(known -> known.isAttached(id)).isPresent())
                         .toList();
-        if (lost.isEmpty() || !state.isReplicationManaged() || !state.settings().canApply()) {
+        int poolPrimary = view.map(PoolView::primary).orElse(-1);
+        boolean mustSearch =
+                poolPrimary >= 0
+                        && state.backends().isDown(poolPrimary)
+                        && state.backends().primary() >= 0;
+        if (lost.isEmpty()
+                || !(state.isReplicationManaged() || mustSearch)
+                || !state.settings().canApply()) {
             nextAbort = MonotonicTime.NEVER;
             abortedBefore = false;
         } else if (nextAbort.isNever()) {
@@ -87,8 +97,12 @@ final class StuckPool {
         } else if (state.now().hasReached(nextAbort)) {
             nextAbort = state.now().plus(EngineLimits.STUCK_POOL);
             state.act(new BridgeAction.StopWaiting(lost));
-            if (abortedBefore) {
-                state.act(new BridgeAction.ReleasePool(lost, false));
+            List<Integer> failed =
+                    lost.stream()
+                            .filter(id -> state.isReplicationManaged() || id == poolPrimary)
+                            .toList();
+            if (abortedBefore && !failed.isEmpty()) {
+                state.act(new BridgeAction.ReleasePool(failed, false));
             }
             abortedBefore = true;
         }

@@ -62,6 +62,37 @@ final class StuckPoolTest {
                 .containsExactly(new BridgeAction.ReleasePool(List.of(0), false));
     }
 
+    /// Another tool has promoted a detached standby. Its attachment waits for the former primary, whose detachment is queued behind it.
+    @Test
+    void aPoolThatHangsWhileItAttachesTheSuccessorIsReleasedFromTheFormerPrimary() {
+        run.follows("udu", 0);
+        run.seen("ada", 0);
+        run.bookHeard("duu", 1);
+        run.poolAnswers(true);
+        run.seen("aaa", 0);
+
+        run.pass(EngineLimits.STUCK_POOL);
+        assertThat(run.actions())
+                .contains(new BridgeAction.StopWaiting(List.of(0)))
+                .doesNotContain(RELEASE);
+
+        run.pass(EngineLimits.STUCK_POOL);
+        assertThat(run.actions()).contains(RELEASE);
+    }
+
+    @Test
+    void aSearchStopsWaitingForADetachedStandbyButItsSessionsStay() {
+        run.follows("uuu", 0);
+        run.seen("aaa", 0);
+        run.bookHeard("dud", 1);
+        run.seen("daa", 0);
+
+        run.pass(EngineLimits.STUCK_POOL.multipliedBy(3));
+
+        assertThat(run.actions()).contains(new BridgeAction.StopWaiting(List.of(2)));
+        assertThat(run.all(BridgeAction.ReleasePool.class)).allMatch(RELEASE::equals);
+    }
+
     /// One that was restarted asks the hanging backend before it opens its PCP port.
     @Test
     void aPoolThatDoesNotAnswerOverPcpIsReleasedToo() {
