@@ -129,7 +129,9 @@ class NotifyScriptTest {
             // With --no-wait Java is done before the daemon.
             assertThat(told).isEqualTo(told == null ? asked.poll() : asked.poll(5, SECONDS));
         }
-        assertThat(names()).containsExactly("daemon");
+        // The daemon removes a notification after it has written the answer.
+        await().pollDelay(Duration.ZERO)
+                .untilAsserted(() -> assertThat(names()).containsExactly("daemon"));
     }
 
     @ParameterizedTest
