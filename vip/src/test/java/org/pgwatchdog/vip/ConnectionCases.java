@@ -207,7 +207,7 @@ public final class ConnectionCases {
         Server(StandardProtocolFamily family, InetAddress ip) throws IOException {
             listener = ServerSocketChannel.open(family);
             listener.bind(new InetSocketAddress(ip, PORT));
-            String open = "exec 3<>/dev/tcp/" + ip.getHostAddress() + "/" + PORT + "; cat <&3";
+            String open = "exec 3<>/dev/tcp/" + ip.getHostAddress() + "/" + PORT + "; exec cat <&3";
             client =
                     new ProcessBuilder("ip", "netns", "exec", "peer", "bash", "-c", open)
                             .redirectErrorStream(true)
