@@ -44,7 +44,7 @@ END
 lead() {
     for _ in {1..60}; do
         if [ "$(patronictl -c $conf list -f tsv | grep -cE 'running|streaming')" = ${#addresses[@]} ]; then
-            patronictl -c $conf list -f tsv | grep -q "member$number.*Leader" ||
+            patronictl -c $conf list -f tsv | grep "member$number.*Leader" ||
                 patronictl -c $conf switchover main --candidate "member$number" --force
             return
         fi
