@@ -1,7 +1,9 @@
 package org.pgwatchdog.itest;
 
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.OperatorHosts;
 
@@ -11,6 +13,9 @@ import org.pgwatchdog.itest.systemd.OperatorHosts;
 @Turn(databases = true, minutes = 5)
 class PatroniIT {
     private static final String SCRIPT = "patroni.sh";
+
+    /// Longer than `sr_check_period`.
+    private static final Duration REPLICATION_CHECK = Duration.ofSeconds(12);
 
     @Test
     void detachedStandbyThatPatroniPromotesGetsTheWrites() throws Exception {
@@ -27,7 +32,7 @@ class PatroniIT {
         }
     }
 
-    /// The kernel of the former primary still accepts connections, so Pgpool-II waits for it while it attaches the successor.
+    /// The host is lost while the replication check of Pgpool-II waits for it. That check holds a lock which the attachment needs.
     @Test
     void detachedStandbyThatPatroniPromotesInPlaceOfAFrozenPrimaryGetsTheWrites() throws Exception {
         try (var hosts = OperatorHosts.boot(DebianRelease.TRIXIE)) {
@@ -37,6 +42,8 @@ class PatroniIT {
             hosts.type(SCRIPT, "nofailover", 2);
 
             hosts.shell(0, "systemctl kill -s STOP patroni");
+            Await.elapse(REPLICATION_CHECK);
+            hosts.pullCable(0);
 
             hosts.awaitBackends(2, "down standby", "up primary", "up standby");
             hosts.awaitWrites(2);
