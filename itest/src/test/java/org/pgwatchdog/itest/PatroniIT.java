@@ -22,9 +22,7 @@ class PatroniIT {
         try (var hosts = OperatorHosts.boot(DebianRelease.TRIXIE)) {
             begin(hosts);
 
-            hosts.type(SCRIPT, "detach", 1);
-            hosts.awaitBackends(2, "up primary", "down standby", "up standby");
-            hosts.type(SCRIPT, "nofailover", 2);
+            detachTheOnlyCandidate(hosts);
             hosts.pullCable(0);
 
             hosts.awaitBackends(2, "down standby", "up primary", "up standby");
@@ -37,9 +35,7 @@ class PatroniIT {
     void detachedStandbyThatPatroniPromotesInPlaceOfAFrozenPrimaryGetsTheWrites() throws Exception {
         try (var hosts = OperatorHosts.boot(DebianRelease.TRIXIE)) {
             begin(hosts);
-            hosts.type(SCRIPT, "detach", 1);
-            hosts.awaitBackends(2, "up primary", "down standby", "up standby");
-            hosts.type(SCRIPT, "nofailover", 2);
+            detachTheOnlyCandidate(hosts);
 
             hosts.shell(0, "systemctl kill -s STOP patroni");
             Await.elapse(REPLICATION_CHECK);
@@ -61,6 +57,12 @@ class PatroniIT {
 
             hosts.awaitWrites(2);
         }
+    }
+
+    private static void detachTheOnlyCandidate(OperatorHosts hosts) {
+        hosts.type(SCRIPT, "detach", 1);
+        hosts.awaitBackends(2, "up primary", "down standby", "up standby");
+        hosts.type(SCRIPT, "nofailover", 2);
     }
 
     private static void begin(OperatorHosts hosts) {
