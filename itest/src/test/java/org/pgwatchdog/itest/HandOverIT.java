@@ -18,6 +18,7 @@ import org.pgwatchdog.itest.cluster.JavaNode;
 import org.pgwatchdog.itest.cluster.Mix;
 import org.pgwatchdog.itest.cluster.NodeKind;
 import org.pgwatchdog.itest.cluster.RunningCluster;
+import org.pgwatchdog.itest.cluster.Timings;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.ConnectionMeter;
 import org.pgwatchdog.itest.net.ConnectionMeter.Attempt;
@@ -29,6 +30,10 @@ import org.pgwatchdog.itest.net.Netns;
 @Tag("basic")
 class HandOverIT extends OwnClusterScenario {
     private static final Duration PERIOD = Duration.ofMillis(10);
+
+    /// The old leader waits for its successor for half of its remaining lease. With the default `leader_deadtime`, that is less than a
+    /// second, which the successor can exceed while other tests keep the machine busy.
+    private static final Timings LONG_LEASE = new Timings(1, 1, 12);
 
     /// Each leader's sessions are told apart by this: a pool may let a query go on whose client is gone.
     private static final int SESSION_SECONDS = 90;
@@ -57,15 +62,18 @@ class HandOverIT extends OwnClusterScenario {
     }
 
     private void movesUnnoticed(ClusterPlan plan) {
-        cluster = slot.fresh(plan);
+        cluster =
+                slot.fresh(
+                        plan.with(LONG_LEASE)
+                                .withOwn("leader_deadtime", "'" + LONG_LEASE.deadtime() + "s'"));
         cluster.startAll();
-        cluster.awaitOneCluster(plan.timings().coldStart());
+        cluster.awaitOneCluster(cluster.timings().coldStart());
         cluster.awaitClients();
 
         ClusterNode first = cluster.leader();
         allConnectAtOnceWhile(first, () -> ((JavaNode) first).command("switchover").orThrow());
 
-        cluster.awaitOneCluster(plan.timings().recovery());
+        cluster.awaitOneCluster(cluster.timings().recovery());
         ClusterNode second = cluster.leader();
         allConnectAtOnceWhile(second, second::stopGracefully);
     }
