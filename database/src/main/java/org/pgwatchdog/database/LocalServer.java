@@ -376,6 +376,11 @@ public final class LocalServer {
                 });
     }
 
+    /// Terminates its WAL receiver, if it has one, and waits briefly for that process to exit.
+    public void terminateWalReceiver() throws IOException {
+        data.postmaster().ifPresent(WalReceivers::terminate);
+    }
+
     /// Shuts it down in order, and has it start as a standby next time.
     public void stop() throws IOException {
         if (data.isEmpty()) {

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 /// PostgreSQL waits for other hosts twice during a fast shutdown. Before the shutdown checkpoint, it waits until no WAL
 /// sender has output pending. After the checkpoint, it waits until the standbys have confirmed all WAL and the archiver has
 /// finished. This class ends the first wait by terminating WAL senders, and the second by an immediate shutdown. At that
-/// point `pg_control` already says "shut down", so the next start needs no crash recovery.
+/// point `pg_control` already says "shut down", so the next start needs no crash recovery. A standby can also wait for its WAL
+/// receiver; see [WalReceivers#terminate].
 final class Shutdown {
     private static final Logger LOG = LoggerFactory.getLogger(Shutdown.class);
 
@@ -109,6 +110,7 @@ final class Shutdown {
                 WalSenders senders = WalSenders.of(postmaster);
                 (allSenders.spent() ? senders.all() : senders.lagging())
                         .forEach(ProcessHandle::destroy);
+                WalReceivers.terminate(postmaster);
             }
         }
         return false;

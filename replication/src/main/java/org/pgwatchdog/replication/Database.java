@@ -52,6 +52,7 @@ final class Database implements AutoCloseable {
     private final StatusQueries questions;
     private final StatusCollector examination;
     private final Promoter promoter;
+    private final WalReceiverProcess receiver;
     private final ReentrantLock changing = new ReentrantLock();
     private final AtomicLong failoverOrders = new AtomicLong();
     private volatile boolean repairing;
@@ -78,6 +79,7 @@ final class Database implements AutoCloseable {
         this.questions = new StatusQueries(plan, member.backend(), sql, this::managedConninfo);
         this.examination = new StatusCollector(questions, local);
         this.promoter = new Promoter(plan, limits, this, sql, questions);
+        this.receiver = new WalReceiverProcess(sql, local);
     }
 
     ReplicationPlan.Member member() {
@@ -352,14 +354,23 @@ final class Database implements AutoCloseable {
         if (before.has(Flag.DELAYED)) {
             // Its startup process would stop the WAL receiver only after the delay.
             terminateReceiver();
-        } else if (!Polling.until(CUT_OFF, () -> report().receiver().isCutOff())) {
+        } else if (!Polling.until(CUT_OFF, this::hasReceiverExited)) {
             throw StepFailure.of(
                     "the WAL receiver of backend " + member.backend() + " has not stopped");
         }
     }
 
-    private void terminateReceiver() throws SessionException {
-        sql.ask("SELECT pg_terminate_backend(pid) FROM pg_stat_wal_receiver");
+    /// Terminates a receiver that has stopped streaming but still runs.
+    private boolean hasReceiverExited() throws IOException {
+        Report.Receiver now = report().receiver();
+        if (now.activity() == Report.Activity.BUSY) {
+            receiver.terminate();
+        }
+        return now.isCutOff();
+    }
+
+    private void terminateReceiver() throws IOException, SessionException {
+        receiver.terminate();
         boolean _ =
                 Polling.until(
                         CUT_OFF, () -> sql.ask("SELECT pid FROM pg_stat_wal_receiver").isEmpty());
@@ -410,6 +421,8 @@ final class Database implements AutoCloseable {
             if (local.get().data().role() == DataDirectory.Role.STANDBY) {
                 demote();
             }
+        } else if (lastReport.receiver().activity() == Report.Activity.BUSY) {
+            receiver.terminateIfAwaitingUpstream();
         }
         cutOffInFile = false;
     }

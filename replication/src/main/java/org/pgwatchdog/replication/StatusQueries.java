@@ -83,10 +83,10 @@ final class StatusQueries {
         ACTIVITY(
                 """
                 CASE WHEN NOT standby THEN 'ABSENT' ELSE coalesce(
-                  (SELECT CASE status WHEN 'streaming' THEN 'STREAMING' ELSE 'BUSY' END FROM pg_stat_wal_receiver),
+                  (SELECT CASE WHEN status = 'streaming' AND NOT %s THEN 'STREAMING' ELSE 'BUSY' END FROM pg_stat_wal_receiver),
                   CASE WHEN pg_last_wal_receive_lsn() IS NOT NULL OR %s THEN 'ABSENT' ELSE 'BUSY' END) END\
                 """
-                        .formatted(WAITS.formatted(""))),
+                        .formatted(WalReceiverProcess.AWAITS_UPSTREAM, WAITS.formatted(""))),
         SLOTS(
                 """
                 (SELECT string_agg(concat_ws(' ', slot_name, active, greatest(position - restart_lsn, 0),

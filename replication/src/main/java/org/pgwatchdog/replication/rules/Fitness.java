@@ -98,7 +98,7 @@ public final class Fitness {
             return standby.trouble().toString();
         }
         return standby.receiver().activity() == Report.Activity.BUSY
-                ? "it is still replaying WAL"
+                ? "it is still replaying WAL, or its WAL receiver has not stopped"
                 : "it is on another timeline, or its WAL receiver has not stopped";
     }
 }

@@ -114,7 +114,7 @@ public record Report(
     /// What a standby's receiver is doing.
     public enum Activity {
         STREAMING,
-        /// It connects or ends; or the standby is still reading WAL files that an earlier one wrote.
+        /// It connects, exits or waits for an upstream server that has less WAL; or the standby is still reading WAL files that an earlier one wrote.
         BUSY,
         ABSENT
     }
