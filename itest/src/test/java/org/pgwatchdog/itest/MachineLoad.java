@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import org.pgwatchdog.itest.net.Await;
 
 /// Says whether this machine has had CPU time to spare lately. The time of processes with a low priority counts as spare, because
 /// `./test` runs the simulations in it.
@@ -20,6 +21,11 @@ final class MachineLoad {
     /// The part of the CPU time that must be spare before another class begins.
     private static final double ROOM = 0.3;
 
+    /// With less spare CPU time than this, a class that ends is not replaced.
+    private static final double SATURATED = 0.1;
+
+    private static final double UNLOADED = 0.8;
+
     // The columns of /proc/stat. Later columns repeat time that these contain.
     private static final int NICE = 1;
     private static final int IDLE = 3;
@@ -29,6 +35,18 @@ final class MachineLoad {
     private final Deque<Ticks> samples = new ArrayDeque<>();
 
     private record Ticks(long spare, long total) {}
+
+    /// Waits until most of the CPU time has been spare for a while.
+    static void awaitIdle(Duration limit) {
+        var load = new MachineLoad();
+        Await.untilTrue(
+                "an idle machine",
+                limit,
+                () -> {
+                    load.sample();
+                    return load.samples.size() == SAMPLES && load.spare() >= UNLOADED;
+                });
+    }
 
     void sample() {
         try {
@@ -57,11 +75,16 @@ final class MachineLoad {
     }
 
     boolean hasRoom() {
-        if (samples.size() < SAMPLES) {
-            return false;
-        }
+        return samples.size() == SAMPLES && spare() >= ROOM;
+    }
+
+    boolean isSaturated() {
+        return samples.size() == SAMPLES && spare() < SATURATED;
+    }
+
+    private double spare() {
         Ticks first = samples.getFirst();
         Ticks last = samples.getLast();
-        return last.spare() - first.spare() >= ROOM * (last.total() - first.total());
+        return (double) (last.spare() - first.spare()) / (last.total() - first.total());
     }
 }
