@@ -78,7 +78,13 @@ public enum DebianRelease {
 
     private static String archive() {
         return Command.run(
-                        INSTALLATION, List.of("apt-get", "indextargets", "--format", "$(REPO_URI)"))
+                        INSTALLATION,
+                        List.of(
+                                "apt-get",
+                                "indextargets",
+                                "--no-release-info",
+                                "--format",
+                                "$(REPO_URI)"))
                 .orThrow()
                 .output()
                 .lines()
