@@ -25,6 +25,7 @@
     <module>daemon</module>
     <module>tools</module>
     <module>bench</module>
+    <module>test-runner</module>
     <module>itest</module>
   </modules>
 
@@ -484,7 +485,11 @@
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-            <configuration><skip>${test.skip}</skip></configuration>
+            <configuration>
+              <skip>${test.skip}</skip>
+              <!-- JUnit finds the filter for shards and the recorder of CPU times here. -->
+              <additionalClasspathElements>${project.basedir}/../test-runner/target/classes</additionalClasspathElements>
+            </configuration>
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version>

@@ -23,6 +23,7 @@
   <dependencies>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>tools</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.pgwatchdog</groupId><artifactId>aws-standin</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.pgwatchdog</groupId><artifactId>test-runner</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><scope>test</scope></dependency>
   </dependencies>
 

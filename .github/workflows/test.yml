@@ -13,9 +13,13 @@ permissions:
 
 jobs:
   test:
-    name: ${{ github.event_name == 'schedule' && 'night' || 'ci' }}
+    name: ${{ github.event_name == 'schedule' && 'night' || 'ci' }} ${{ matrix.shard }}
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: ${{ fromJSON(github.event_name == 'schedule' && '["1/4", "2/4", "3/4", "4/4"]' || '["1/2", "2/2"]') }}
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 90 }}
+    timeout-minutes: 90
     # The tests are written for Debian 12. They create namespaces and control groups, and boot systemd in them.
     container:
       image: debian:12
@@ -38,16 +42,17 @@ jobs:
         run: chown -R root:root .
       - name: Run the tests of CI
         if: github.event_name != 'schedule'
-        run: .ci/run
+        run: .ci/run --shard ${{ matrix.shard }}
       - name: Run the night tests
         if: github.event_name == 'schedule'
-        run: ./test night -Ditest.required=true
+        run: ./test night --shard ${{ matrix.shard }} -Ditest.required=true
       - name: Keep the logs and reports
         if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: test-logs
+          name: test-logs-${{ strategy.job-index }}
           path: |
+            target/test-logs
             itest/target/itest-logs
             */target/surefire-reports
             itest/target/failsafe-reports

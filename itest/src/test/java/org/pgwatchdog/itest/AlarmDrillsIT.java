@@ -47,7 +47,7 @@ import org.pgwatchdog.itest.net.Layout;
 @DisabledIf(
         value = "lacksMonitoring",
         disabledReason = "NOT RUN: no Prometheus, Alertmanager or faketime, see itest/packages")
-@Turn(databases = true, minutes = 5)
+@RunsDatabases
 class AlarmDrillsIT extends OwnClusterScenario {
     /// The 30 s of docs/monitoring.md, and what a machine adds that runs other tests.
     private static final Duration LIMIT = Duration.ofSeconds(30 + 15);

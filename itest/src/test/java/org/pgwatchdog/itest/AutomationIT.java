@@ -15,7 +15,7 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The playbooks of docs/automation.md on Debian 13, over SSH from the first host, and the rest of that cluster's life.
 @RequiresSystemd
-@Turn(databases = true, minutes = 6)
+@RunsDatabases
 class AutomationIT {
     private static final String PAGE = "automation.md";
     private static final String DIRECTORY = "/root/ansible";

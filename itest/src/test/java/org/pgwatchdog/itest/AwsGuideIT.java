@@ -31,7 +31,7 @@ import org.pgwatchdog.itest.systemd.OperatorHosts;
 /// filled in, and the endpoints added.
 @Tag("night")
 @RequiresSystemd
-@Turn(databases = true, minutes = 4)
+@RunsDatabases
 class AwsGuideIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final List<Integer> ALL = List.of(0, 1, 2);

@@ -11,7 +11,7 @@ import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The procedures of docs/backup.md, with pgBackRest.
-@Turn(databases = true, minutes = 5)
+@RunsDatabases
 class BackupIT extends ProcedureScenario {
     private static final String PAGE = "backup.md";
     private static final String PGBACKREST = "/usr/bin/pgbackrest";

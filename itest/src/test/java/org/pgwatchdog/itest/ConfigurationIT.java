@@ -15,7 +15,7 @@ import org.pgwatchdog.itest.net.LocalHttp;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The procedures of docs/postgresql-configuration.md, and the configuration of a host that joins.
-@Turn(databases = true, minutes = 4)
+@RunsDatabases
 class ConfigurationIT extends ProcedureScenario {
     private static final String PAGE = "postgresql-configuration.md";
     private static final String DIRECTORY = "/etc/postgresql/15/main";

@@ -40,7 +40,7 @@ import org.pgwatchdog.itest.net.Command;
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(providers = OneByOne.class)
 @ExtendWith(SharedClusters.class)
-@Turn(databases = true)
+@RunsDatabases
 class DatabaseScenario implements ClusterScenario {
 
     static final Set<Integer> ALL = DatabaseCluster.ALL;

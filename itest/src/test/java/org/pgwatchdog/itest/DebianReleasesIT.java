@@ -12,7 +12,7 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 /// An operator's first day on other releases of Debian than this machine's, with the Pgpool-II, PostgreSQL and systemd of
 /// each: three hosts with native watchdogs, then with ours. Then a standby's host dies, the primary, and all databases.
 @RequiresSystemd
-@Turn(databases = true, minutes = 4)
+@RunsDatabases
 class DebianReleasesIT {
     private static final String SCRIPT = "first-day.sh";
 

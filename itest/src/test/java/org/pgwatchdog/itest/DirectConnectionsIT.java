@@ -26,7 +26,7 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(Steps.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Turn(databases = true, minutes = 3)
+@RunsDatabases
 class DirectConnectionsIT {
     private static final String PAGE = "load-balancers.md";
 

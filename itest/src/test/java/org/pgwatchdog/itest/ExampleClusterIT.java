@@ -15,7 +15,7 @@ import org.pgwatchdog.itest.systemd.OperatorHosts;
 /// takes the place of the native watchdogs, and all that the example shows goes on working.
 @Tag("night")
 @RequiresSystemd
-@Turn(databases = true, minutes = 5)
+@RunsDatabases
 class ExampleClusterIT {
     private static final String SCRIPT = "example-cluster.sh";
 

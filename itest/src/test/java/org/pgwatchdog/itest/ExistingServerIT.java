@@ -13,7 +13,7 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The procedure of docs/existing-server.md. It begins without a cluster, so it is no [ProcedureScenario].
 @RequiresSystemd
-@Turn(databases = true, minutes = 2)
+@RunsDatabases
 class ExistingServerIT {
     private static final String PAGE = "existing-server.md";
     private static final String SET_UP_STANDBY = "Then make the changes on `pg2` and `pg3`:";

@@ -23,7 +23,7 @@ import org.pgwatchdog.itest.net.Safety;
 /// The property `itest.changes` is a regular expression that selects rows by their names.
 @RequiresSystemd
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Turn(databases = true, minutes = 15)
+@RunsDatabases
 class FailoverPredictionIT {
     private CatalogCluster cluster;
 

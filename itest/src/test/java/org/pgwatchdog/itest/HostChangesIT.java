@@ -16,7 +16,7 @@ import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The procedures of docs/hosts.md.
-@Turn(databases = true, minutes = 5)
+@RunsDatabases
 class HostChangesIT extends ProcedureScenario {
     private static final ManualPage PAGE = new ManualPage("hosts.md");
     private static final String INSTALL = "apt install ./pgwatchdog_*.deb";

@@ -29,7 +29,7 @@ import org.pgwatchdog.itest.systemd.OperatorHosts;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(Steps.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Turn(databases = true, minutes = 6)
+@RunsDatabases
 class InstallGuideIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int PACKAGE = 0;

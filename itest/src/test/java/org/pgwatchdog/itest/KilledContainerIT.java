@@ -23,6 +23,7 @@ import org.pgwatchdog.itest.net.TestHosts;
 
 /// The daemon as process 1 of a container with the host's network, killed as `docker kill` does: the kernel ends
 /// everything in the container with it.
+@RequiresHosts
 class KilledContainerIT {
 
     private static final Duration START = Duration.ofSeconds(90);

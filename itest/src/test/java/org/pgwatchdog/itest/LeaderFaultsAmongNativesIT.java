@@ -10,7 +10,6 @@ import org.pgwatchdog.itest.cluster.NodeKind;
 @RequiresHosts
 @ParameterizedClass(name = "{0} led by {1}", allowZeroInvocations = true)
 @MethodSource("org.pgwatchdog.itest.LedCluster#mostlyNative")
-@Turn(minutes = 4)
 @Tag("basic")
 class LeaderFaultsAmongNativesIT extends LeaderFaultsCases {
 

@@ -13,7 +13,7 @@ import org.pgwatchdog.itest.net.Await;
 
 /// `leader_follows_primary`: each host has a pool and a database, and the virtual IP is where the primary is.
 @RequiresHosts
-@Turn(databases = true)
+@RunsDatabases
 class LeaderFollowsPrimaryIT extends OwnClusterScenario {
     /// The primary must have been the same for 10 s.
     private static final Duration MOVED = Duration.ofSeconds(40);

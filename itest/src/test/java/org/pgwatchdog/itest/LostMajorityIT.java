@@ -14,7 +14,7 @@ import org.pgwatchdog.itest.net.Safety;
 /// All three hosts are isolated from each other, so that each is in the situation of the last host. One cluster thus tests the
 /// procedure for the primary and for the standbys.
 @RequiresSystemd
-@Turn(databases = true, minutes = 4)
+@RunsDatabases
 class LostMajorityIT {
     private static final String ROWS = "SELECT count(*), sum(n) FROM written";
 

@@ -12,7 +12,7 @@ import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The procedures of docs/maintenance.md, the failover priority, and logical replication without failover slots.
-@Turn(databases = true, minutes = 5)
+@RunsDatabases
 class MaintenanceIT extends ProcedureScenario {
     private static final String PAGE = "maintenance.md";
     private static final String UNIT = "postgresql@15-main";

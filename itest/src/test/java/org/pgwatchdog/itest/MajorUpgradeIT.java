@@ -19,7 +19,7 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 ///
 /// Debian 12 has no PostgreSQL 18. The property `itest.postgresql18` names the directory of an installation; without it,
 /// `micromamba` installs one from conda-forge.
-@Turn(databases = true, minutes = 5)
+@RunsDatabases
 class MajorUpgradeIT extends ProcedureScenario {
     private static final String PAGE = "major-upgrade.md";
     private static final String MOUNT_POINT = "/usr/lib/postgresql/18";

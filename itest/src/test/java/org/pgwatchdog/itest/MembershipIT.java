@@ -21,7 +21,6 @@ import org.pgwatchdog.itest.net.Await;
 
 /// How many nodes are enough: half votes in even clusters, and members that are counted out.
 @RequiresHosts
-@Turn(minutes = 4)
 class MembershipIT extends OwnClusterScenario {
 
     private static final int REMOVAL_SECONDS = 5;

@@ -16,7 +16,7 @@ import org.pgwatchdog.itest.systemd.OperatorHosts;
 /// Follows `docs/migration.md` from three built-in watchdogs with a key to three pgwatchdog nodes and back, host by host, while
 /// a client writes. `-Ditest.native=DIR` replaces the Pgpool-II of Debian 12 with any release from 3.3 on.
 @RequiresSystemd
-@Turn(databases = true, minutes = 8)
+@RunsDatabases
 class MigrationGuideIT {
     /// Longer than the interval of any routine check of pgwatchdog.
     private static final Duration IDLE = Duration.ofSeconds(35);

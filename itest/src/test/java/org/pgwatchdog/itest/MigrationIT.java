@@ -23,7 +23,7 @@ import org.pgwatchdog.itest.net.Safety;
 /// The migration guide (`docs/migration.md`), step by step: a native cluster becomes a Java one, node by
 /// node, standbys first, while clients work through the VIP. Its pools are of the next release ([NativeRelease]).
 @RequiresHosts
-@Turn(databases = true)
+@RunsDatabases
 class MigrationIT extends OwnClusterScenario {
 
     /// What clients may notice while a standby is replaced: nothing but a busy machine.

@@ -31,7 +31,7 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 @RequiresSystemd
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Turn(databases = true, minutes = 6)
+@RunsDatabases
 class NewClusterIT {
     private static final String PASSWORD_FILE = "/etc/pgwatchdog/role_password";
     private static final List<Integer> ALL = List.of(0, 1, 2);

@@ -21,7 +21,7 @@ import org.pgwatchdog.itest.database.WriteProbe;
 /// Pgpool-II keeps sessions alive when it detaches a primary that is not its first backend. One with an open transaction would send
 /// its COMMIT to the new primary, which has none of its rows and acknowledges it.
 @RequiresHosts
-@Turn(databases = true)
+@RunsDatabases
 class OpenTransactionIT extends OwnClusterScenario {
     private static final int ANSWER_MILLIS = 10_000;
 

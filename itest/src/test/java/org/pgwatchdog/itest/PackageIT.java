@@ -35,7 +35,6 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(Steps.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Turn(minutes = 5)
 class PackageIT {
     /// It reads the whole Java runtime, while the unit tests compete for the CPUs.
     private static final Duration LINTIAN = Duration.ofMinutes(10);

@@ -7,5 +7,4 @@ import org.junit.jupiter.params.provider.MethodSource;
 @RequiresHosts
 @ParameterizedClass(name = "{0} led by {1}", allowZeroInvocations = true)
 @MethodSource("org.pgwatchdog.itest.LedCluster#mostlyNativeLedByOurs")
-@Turn(minutes = 4)
 class PartitionAmongNativesIT extends PartitionCases {}

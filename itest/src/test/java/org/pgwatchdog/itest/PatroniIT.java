@@ -10,7 +10,7 @@ import org.pgwatchdog.itest.systemd.OperatorHosts;
 /// Patroni decides which database is the primary, and no pool is told. The pools follow it all the same.
 @Tag("night")
 @RequiresSystemd
-@Turn(databases = true, minutes = 5)
+@RunsDatabases
 class PatroniIT {
     private static final String SCRIPT = "patroni.sh";
 

@@ -38,7 +38,7 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(Steps.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Turn(databases = true, minutes = 3)
+@RunsDatabases
 class PrimaryAddressIT {
     private static final String PAGE = "primary-address.md";
     private static final String ADDRESS = "10.77.0.99";

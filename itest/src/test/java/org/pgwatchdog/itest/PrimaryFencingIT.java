@@ -21,7 +21,7 @@ import org.pgwatchdog.itest.net.Safety;
 /// `primary_fencing`: each host has a pool and a database. A primary that lives on while the cluster replaces it accepts no
 /// write from then on, not even from an application on its own host.
 @RequiresHosts
-@Turn(databases = true)
+@RunsDatabases
 class PrimaryFencingIT extends OwnClusterScenario {
     private RunningCluster cluster;
     private DatabaseCluster databases;

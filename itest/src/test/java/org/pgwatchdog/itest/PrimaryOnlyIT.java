@@ -27,7 +27,7 @@ import org.pgwatchdog.itest.net.Command;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(Steps.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Turn(databases = true, minutes = 2)
+@RunsDatabases
 class PrimaryOnlyIT {
     private static final String PAGE = "primary-only.md";
 

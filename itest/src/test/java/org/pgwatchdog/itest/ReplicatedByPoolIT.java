@@ -18,7 +18,7 @@ import org.pgwatchdog.itest.net.Command;
 /// pool takes it back before an operator has recovered it (`operator/replicated-by-pool.sh`).
 @Tag("night")
 @RequiresHosts
-@Turn(databases = true)
+@RunsDatabases
 class ReplicatedByPoolIT {
     private static final Duration LIMIT = Duration.ofMinutes(8);
     private static final Path SCRIPT =

@@ -15,7 +15,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// says so loudly.
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
-@ExtendWith({RequiresHosts.Condition.class, Scheduler.class, FailureDump.class})
+@ExtendWith({
+    RequiresHosts.Condition.class,
+    Scheduler.class,
+    CpuAccounting.class,
+    FailureDump.class
+})
 @interface RequiresHosts {
 
     /// The check behind the mark.

@@ -10,7 +10,7 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The tutorial's commands for RHEL, on Debian 13 with the paths and units of the PostgreSQL project's RPMs and with firewalld.
 @RequiresSystemd
-@Turn(databases = true, minutes = 3)
+@RunsDatabases
 class RpmLayoutIT {
     private static final String PAGE = "tutorial.md";
     private static final String HBA = "/var/lib/pgsql/17/data/pg_hba.conf";

@@ -3,6 +3,7 @@ package org.pgwatchdog.itest;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.PriorityBlockingQueue;
@@ -13,16 +14,18 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.pgwatchdog.itest.cluster.BuiltPackages;
 import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.testrunner.ExpectedTimes;
 
-/// Decides when each test class begins, from its [Turn] and the load of the machine. An overloaded machine gains no time, and
-/// makes healthy clusters fail over. Therefore only one class of each lane always runs, and more begin while there is CPU time to spare.
+/// Decides when each test class begins, from its [ExpectedTimes] and the load of the machine. An overloaded machine gains no time, and
+/// makes healthy clusters fail over. Therefore only a few classes always run, and more begin while there is CPU time to spare. The longest
+/// classes begin first, so that the run does not end with one of them.
 ///
 /// JUnit gives each class a thread at once, and the class waits here. This is an execution condition, so that the wait does not
 /// count as time of the class.
 final class Scheduler implements ExecutionCondition {
     private static final Lane DATABASES =
-            new Lane(Integer.getInteger("itest.parallel.databases", 3));
-    private static final Lane OTHERS = new Lane(Integer.getInteger("itest.parallel.others", 5));
+            new Lane(1, Integer.getInteger("itest.parallel.databases", 3));
+    private static final Lane OTHERS = new Lane(2, Integer.getInteger("itest.parallel.others", 5));
 
     /// Spare time goes to the first of these that can use it. The classes with databases take longer in all.
     private static final List<Lane> LANES = List.of(DATABASES, OTHERS);
@@ -33,9 +36,15 @@ final class Scheduler implements ExecutionCondition {
     /// The time in which all classes of a run arrive.
     private static final Duration ARRIVAL = Duration.ofSeconds(2);
 
+    private static final Map<String, Integer> SECONDS = ExpectedTimes.ofThisRun();
+
     private static boolean dispatching;
 
-    private record Request(Class<?> test, int minutes, Semaphore admitted) {
+    private record Request(Class<?> test, Semaphore admitted) {
+        int seconds() {
+            return SECONDS.getOrDefault(test.getSimpleName(), 0);
+        }
+
         boolean sharesClusters() {
             return DatabaseScenario.class.isAssignableFrom(test);
         }
@@ -47,9 +56,8 @@ final class Scheduler implements ExecutionCondition {
         if (isClass && TestEnvironment.obstacles().isEmpty()) {
             prepare();
             Class<?> test = context.getRequiredTestClass();
-            Optional<Turn> turn = Optional.ofNullable(test.getAnnotation(Turn.class));
-            Lane lane = turn.filter(Turn::databases).isPresent() ? DATABASES : OTHERS;
-            var request = new Request(test, turn.map(Turn::minutes).orElse(1), new Semaphore(0));
+            Lane lane = test.isAnnotationPresent(RunsDatabases.class) ? DATABASES : OTHERS;
+            var request = new Request(test, new Semaphore(0));
             lane.waiting.add(request);
             request.admitted().acquireUninterruptibly();
             // JUnit closes the stored value when the class has ended.
@@ -78,9 +86,7 @@ final class Scheduler implements ExecutionCondition {
         var load = new MachineLoad();
         while (true) {
             for (Lane lane : LANES) {
-                if (lane.admit(load.hasRoom())) {
-                    load.reset();
-                }
+                lane.admit(load);
             }
             Await.elapse(MachineLoad.PERIOD);
             load.sample();
@@ -88,32 +94,44 @@ final class Scheduler implements ExecutionCondition {
     }
 
     private static final class Lane {
+        /// The classes that share clusters follow each other, so that their clusters are not idle for long.
         private final Queue<Request> waiting =
                 new PriorityBlockingQueue<>(
                         1,
-                        Comparator.comparingInt(Request::minutes)
-                                .reversed()
-
-                                // These follow each other, so that their clusters are not idle for
-                                // long.
-                                .thenComparing(request -> !request.sharesClusters())
+                        Comparator.comparing(Request::sharesClusters)
+                                .thenComparing(Request::seconds, Comparator.reverseOrder())
                                 .thenComparing(request -> request.test().getName()));
-        private final AtomicInteger running = new AtomicInteger();
 
+        private final AtomicInteger running = new AtomicInteger();
+        private final int least;
         private final int most;
 
-        Lane(int most) {
+        /// How many classes the machine has been found to carry. A class that ends is replaced at once, unless the machine was saturated.
+        private int places;
+
+        Lane(int least, int most) {
+            this.least = Math.min(least, most);
             this.most = most;
+            this.places = this.least;
         }
 
         /// Lets the next class begin if there is a place for it.
-        boolean admit(boolean hasRoom) {
-            if (waiting.isEmpty() || running.get() >= (hasRoom ? most : 1)) {
-                return false;
+        void admit(MachineLoad load) {
+            if (waiting.isEmpty()) {
+                return;
             }
-            running.incrementAndGet();
-            waiting.remove().admitted().release();
-            return true;
+            boolean isFull = running.get() >= places;
+            if (isFull && places < most && load.hasRoom()) {
+                places++;
+                load.reset();
+            } else if (!isFull && places > least && load.isSaturated()) {
+                places--;
+                load.reset();
+            }
+            if (running.get() < places) {
+                running.incrementAndGet();
+                waiting.remove().admitted().release();
+            }
         }
     }
 }

@@ -11,7 +11,7 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// The procedures of docs/storage.md. Hosts 1 and 2 get a data directory on a bind mount. `pg_wal` is a link on host 1, and
 /// a mount point on host 2. All hosts have a tablespace on a mount point.
-@Turn(databases = true, minutes = 5)
+@RunsDatabases
 class StorageLayoutIT extends ProcedureScenario {
     private static final String PAGE = "storage.md";
     private static final String DATA = "/var/lib/postgresql/15/main";

@@ -13,7 +13,7 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 
 /// Types the commands of docs/tutorial.md on three hosts with systemd, and then opens the status page in a browser.
 @RequiresSystemd
-@Turn(databases = true, minutes = 3)
+@RunsDatabases
 final class TutorialIT {
     private static final String PAGE = "tutorial.md";
     private static final String READY = "no acknowledged commit would be lost.";

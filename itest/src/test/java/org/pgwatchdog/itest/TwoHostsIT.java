@@ -23,7 +23,7 @@ import org.pgwatchdog.itest.net.Safety;
 
 /// Two hosts and a witness store in S3.
 @RequiresHosts
-@Turn(databases = true)
+@RunsDatabases
 class TwoHostsIT extends OwnClusterScenario {
     @Test
     void neitherACutBetweenThemNorTheLossOfOneCostsTheAddress() {

@@ -69,7 +69,8 @@ public final class Browser implements AutoCloseable {
             if (System.getProperty("user.name").equals("root")) {
                 words.add("--no-sandbox"); // As root it starts in no other way.
             }
-            return new Browser(profile, new ProcessBuilder(host.inHere(words)).start());
+            return new Browser(
+                    profile, new ProcessBuilder(CpuAccount.charged(host.inHere(words))).start());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

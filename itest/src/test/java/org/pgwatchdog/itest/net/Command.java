@@ -41,7 +41,7 @@ public record Command(List<String> words, int exit, String output, String errors
             List<String> words,
             InputStream input) {
         try {
-            ProcessBuilder builder = new ProcessBuilder(words);
+            ProcessBuilder builder = new ProcessBuilder(CpuAccount.charged(words));
             builder.environment().putAll(environment);
             Process process = builder.start();
             feed(process, input);

@@ -26,11 +26,26 @@ public final class ControlGroup implements AutoCloseable {
         this.path = path;
     }
 
-    /// Makes the group of the host.
+    /// Creates the group of the host, within that of the current [CpuAccount].
     public static ControlGroup of(Netns host) {
+        return CpuAccount.currentGroup()
+                .map(parent -> create(parent.path.resolve(host.name())))
+                .orElseGet(() -> named(host.name()));
+    }
+
+    /// Creates a group at the top level.
+    static ControlGroup named(String name) {
         Path mount = mount().orElseThrow(() -> new IllegalStateException("no control groups"));
+        return create(mount.resolve(name));
+    }
+
+    boolean exists() {
+        return Files.isDirectory(path);
+    }
+
+    private static ControlGroup create(Path path) {
         try {
-            return new ControlGroup(Files.createDirectory(mount.resolve(host.name())));
+            return new ControlGroup(Files.createDirectory(path));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -54,8 +54,8 @@ public final class Netns implements AutoCloseable {
     /// Starts a program on this host with both its outputs appended to `log`. It gets a session of its own, as a service does. The
     /// kernel divides CPU time among sessions, so it would otherwise share one part with Maven and all tests.
     public Process start(Path log, Map<String, String> environment, List<String> words) {
-        ProcessBuilder builder =
-                new ProcessBuilder(inHere(prepend(List.of("setsid", "unshare", "--ipc"), words)));
+        List<String> service = inHere(prepend(List.of("setsid", "unshare", "--ipc"), words));
+        ProcessBuilder builder = new ProcessBuilder(CpuAccount.charged(service));
         builder.environment().putAll(environment);
         builder.redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));

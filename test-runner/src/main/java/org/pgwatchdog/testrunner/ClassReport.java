@@ -1,4 +1,4 @@
-package org.pgwatchdog.itest.report;
+package org.pgwatchdog.testrunner;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
-import org.pgwatchdog.itest.report.TestResult.Outcome;
+import org.pgwatchdog.testrunner.TestResult.Outcome;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
@@ -26,10 +26,14 @@ record ClassReport(String name, double seconds, List<TestResult> tests) {
         } catch (ParserConfigurationException | SAXException e) {
             throw new IOException("cannot read " + file, e);
         }
-        String name = withoutPackage(suite.getAttribute("name"));
+        String name = suite.getAttribute("name");
         double seconds = Double.parseDouble(suite.getAttribute("time").replace(",", ""));
         return new ClassReport(
                 name, seconds, elements(suite, "testcase").map(ClassReport::result).toList());
+    }
+
+    String simpleName() {
+        return withoutPackage(name);
     }
 
     private static TestResult result(Element test) {

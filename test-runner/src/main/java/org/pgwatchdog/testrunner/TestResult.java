@@ -1,4 +1,4 @@
-package org.pgwatchdog.itest.report;
+package org.pgwatchdog.testrunner;
 
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package org.pgwatchdog.itest.report;
+package org.pgwatchdog.testrunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,13 +6,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
+import java.util.Optional;
+import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pgwatchdog.itest.net.Safety;
 
-@Tag("basic")
-class TestSummaryIT {
+class TestSummaryTest {
+    private static final String VIOLATION = "SAFETY: no row is lost";
     private static final String REPORT =
             """
             <testsuite name="org.pgwatchdog.itest.BackupIT" time="1,234.5">
@@ -28,7 +28,7 @@ class TestSummaryIT {
 
     @Test
     void skippedAndRepeatedTestsAreNamed() throws IOException {
-        TestSummary summary = summaryOf("too slow", "", "another class prints " + Safety.ROWS);
+        TestSummary summary = summaryOf("too slow", "", "another class prints " + VIOLATION);
 
         assertThat(summary.hasFailures()).isFalse();
         assertThat(summary.text())
@@ -39,21 +39,37 @@ class TestSummaryIT {
 
     @Test
     void repetitionDoesNotExcuseALostRow() throws IOException {
-        TestSummary summary = summaryOf(Safety.ROWS, "", "");
+        TestSummary summary = summaryOf(VIOLATION, "", "");
 
         assertThat(summary.hasFailures()).isTrue();
-        assertThat(summary.text()).contains("Failed tests:\n  BackupIT.isRepeated: " + Safety.ROWS);
+        assertThat(summary.text()).contains("Failed tests:\n  BackupIT.isRepeated: " + VIOLATION);
     }
 
     @Test
     void norAViolationThatWasFoundDuringTheCleanup() throws IOException {
-        assertThat(summaryOf("too slow", "Suppressed: " + Safety.DAEMON_RUNS, "").hasFailures())
-                .isTrue();
+        assertThat(summaryOf("too slow", "Suppressed: " + VIOLATION, "").hasFailures()).isTrue();
+    }
+
+    @Test
+    void concurrentClassesShareTheCpuTimeAndRepetitionsAddToIt() throws IOException {
+        String name = "org.pgwatchdog.itest.BackupIT";
+        var readings = DoubleStream.of(1, 11, 31, 50, 60, 63).iterator();
+        var recorder =
+                new CpuTimeRecorder(Optional.of(directory.resolve("cpu")), readings::nextDouble);
+        recorder.started(name);
+        recorder.started("another");
+        recorder.finished(name);
+        recorder.finished("another");
+        recorder.started(name);
+        recorder.finished(name);
+
+        assertThat(summaryOf("", "", "").text()).contains("1235 s    23 s CPU  BackupIT");
     }
 
     private TestSummary summaryOf(String message, String trace, String output) throws IOException {
         Files.writeString(
                 directory.resolve("TEST-BackupIT.xml"), REPORT.formatted(message, trace, output));
-        return new TestSummary(List.of(directory, directory.resolve("missing")));
+        return new TestSummary(
+                directory.resolve("cpu"), List.of(directory, directory.resolve("missing")));
     }
 }

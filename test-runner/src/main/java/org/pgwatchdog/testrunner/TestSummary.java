@@ -1,4 +1,4 @@
-package org.pgwatchdog.itest.report;
+package org.pgwatchdog.testrunner;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,22 +7,25 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.pgwatchdog.itest.report.TestResult.Outcome;
+import org.pgwatchdog.testrunner.TestResult.Outcome;
 
 /// Prints the times of the test classes, and names every test that was skipped, was repeated or has failed.
 ///
-/// The arguments are directories with Maven's test reports. The exit code is 1 if a test has failed.
+/// The arguments are the file of the [CpuTimes], and then directories with Maven's test reports. The exit code is 1 if a test has failed.
 public final class TestSummary {
     /// Quicker classes are only counted.
-    private static final double LISTED_SECONDS = 5;
+    private static final double LISTED_SECONDS = 20;
 
     private static final int MESSAGE_LENGTH = 300;
 
     private final List<ClassReport> classes = new ArrayList<>();
+    private final Map<String, Double> cpuTimes;
 
-    TestSummary(List<Path> directories) throws IOException {
+    TestSummary(Path cpuFile, List<Path> directories) throws IOException {
+        cpuTimes = CpuTimes.read(cpuFile);
         for (Path directory : directories.stream().filter(Files::isDirectory).toList()) {
             try (var files = Files.newDirectoryStream(directory, "TEST-*.xml")) {
                 for (Path file : files) {
@@ -34,7 +37,9 @@ public final class TestSummary {
     }
 
     public static void main(String[] arguments) throws IOException {
-        var summary = new TestSummary(Stream.of(arguments).map(Path::of).toList());
+        var summary =
+                new TestSummary(
+                        Path.of(arguments[0]), Stream.of(arguments).skip(1).map(Path::of).toList());
         System.out.print(summary.text());
         System.exit(summary.hasFailures() ? 1 : 0);
     }
@@ -59,14 +64,16 @@ public final class TestSummary {
         var text = new StringBuilder("\nTime of the test classes:\n");
         List<ClassReport> slow =
                 classes.stream().filter(one -> one.seconds() >= LISTED_SECONDS).toList();
-        slow.forEach(one -> text.append(time(one.seconds(), one.name())));
+        slow.forEach(one -> text.append(time(List.of(one), one.simpleName())));
         List<ClassReport> quick = classes.subList(slow.size(), classes.size());
-        double rest = quick.stream().mapToDouble(ClassReport::seconds).sum();
-        return text.append(time(rest, quick.size() + " quicker classes together")).toString();
+        return text.append(time(quick, quick.size() + " quicker classes together")).toString();
     }
 
-    private static String time(double seconds, String what) {
-        return String.format(Locale.ROOT, "%6.0f s  %s\n", seconds, what);
+    private String time(List<ClassReport> some, String what) {
+        double elapsed = some.stream().mapToDouble(ClassReport::seconds).sum();
+        double cpu = some.stream().mapToDouble(one -> cpuTimes.getOrDefault(one.name(), 0.0)).sum();
+        String cpuColumn = cpuTimes.isEmpty() ? "" : String.format(Locale.ROOT, "%6.0f s CPU", cpu);
+        return String.format(Locale.ROOT, "%6.0f s%s  %s\n", elapsed, cpuColumn, what);
     }
 
     private String section(String title, Outcome outcome) {
