@@ -38,18 +38,26 @@ final class ChangeCatalog {
     private ChangeCatalog() {}
 
     static Stream<Change> rows() {
+        return groups().flatMap(List::stream);
+    }
+
+    /// The first row of each group, which represents it in CI.
+    static Stream<Change> representatives() {
+        return groups().map(List::getFirst);
+    }
+
+    private static Stream<List<Change>> groups() {
         return Stream.of(
-                        sessionSettings(),
-                        serverSettings(),
-                        commitSettings(),
-                        roles(),
-                        accessRules(),
-                        pools(),
-                        disks(),
-                        services(),
-                        restoredPrimaries(),
-                        copiedStandbys())
-                .flatMap(List::stream);
+                sessionSettings(),
+                serverSettings(),
+                commitSettings(),
+                roles(),
+                accessRules(),
+                pools(),
+                disks(),
+                services(),
+                restoredPrimaries(),
+                copiedStandbys());
     }
 
     private static List<Change> sessionSettings() {
@@ -78,6 +86,12 @@ final class ChangeCatalog {
     private static List<Change> serverSettings() {
         return List.of(
                 new Change(
+                                "successor-read-only",
+                                on(SUCCESSOR, "configure 'default_transaction_read_only = on'"))
+                        .warns("default_transaction_read_only")
+                        .outcome(promoted(OTHER_STANDBY), standbysFollow())
+                        .undo(on(SUCCESSOR, "unconfigure")),
+                new Change(
                                 "standbys-read-only",
                                 on(STANDBYS, "configure 'default_transaction_read_only = on'"))
                         .notPossible(
@@ -85,12 +99,6 @@ final class ChangeCatalog {
                                 clientsFail("read-only transaction"))
                         .failure(CRASH)
                         .remedy(on(STANDBYS, "unconfigure")),
-                new Change(
-                                "successor-read-only",
-                                on(SUCCESSOR, "configure 'default_transaction_read_only = on'"))
-                        .warns("default_transaction_read_only")
-                        .outcome(promoted(OTHER_STANDBY), standbysFollow())
-                        .undo(on(SUCCESSOR, "unconfigure")),
                 new Change("misspelled-parameter", on(STANDBYS, "configure 'work_men = 8MB'"))
                         .notPossible("change.conf", noPrimary())
                         .remedy(on(STANDBYS, "unconfigure")));
@@ -118,6 +126,11 @@ final class ChangeCatalog {
     private static List<Change> roles() {
         String validUntil = "ALTER ROLE pgwatchdog VALID UNTIL '%s'";
         return List.of(
+                new Change("role-expired", sql(validUntil.formatted("2020-01-01")))
+                        .notPossible(
+                                "password authentication failed|expired on", noStandby("password"))
+                        .failure(CRASH)
+                        .remedy(sql(validUntil.formatted("infinity")), standbysFollow()),
                 new Change(
                                 "connect-revoked",
                                 sql("REVOKE CONNECT ON DATABASE postgres FROM PUBLIC"),
@@ -130,11 +143,6 @@ final class ChangeCatalog {
                         .warns("pgwatchdog.* expires on")
                         .failure(CRASH)
                         .undo(sql(validUntil.formatted("infinity"))),
-                new Change("role-expired", sql(validUntil.formatted("2020-01-01")))
-                        .notPossible(
-                                "password authentication failed|expired on", noStandby("password"))
-                        .failure(CRASH)
-                        .remedy(sql(validUntil.formatted("infinity")), standbysFollow()),
                 new Change("replication-revoked", sql("ALTER ROLE pgwatchdog NOREPLICATION"))
                         .notPossible("replication role", noStandby("replication role"))
                         .failure(CRASH)
@@ -143,10 +151,6 @@ final class ChangeCatalog {
 
     private static List<Change> accessRules() {
         return List.of(
-                new Change("hba-rejects-check-role", reject(STANDBYS, "all $(check_role)"))
-                        .warns("sr_check_user.*pg_hba.conf")
-                        .failure(CRASH)
-                        .undo(on(STANDBYS, RESTORE_HBA)),
                 // Pgpool-II 4.3 passes on the refusal without its text.
                 new Change("hba-rejects-application", reject(STANDBYS, "app app"))
                         .notPossible(
@@ -154,6 +158,10 @@ final class ChangeCatalog {
                                 clientsFail("pg_hba.conf rejects|9999 failed:\\s*$"))
                         .failure(CRASH)
                         .remedy(on(STANDBYS, RESTORE_HBA)),
+                new Change("hba-rejects-check-role", reject(STANDBYS, "all $(check_role)"))
+                        .warns("sr_check_user.*pg_hba.conf")
+                        .failure(CRASH)
+                        .undo(on(STANDBYS, RESTORE_HBA)),
                 new Change("successor-rejects-replication", reject(SUCCESSOR, "replication all"))
                         .warns("pg_hba.conf rejects replication")
                         .failure(CRASH)
@@ -190,6 +198,11 @@ final class ChangeCatalog {
     private static List<Change> disks() {
         return List.of(
                 new Change(
+                                "state-disk-read-only",
+                                on(OTHER_STANDBY, "mount --bind -o ro $STATE $STATE"))
+                        .notPossible("too few nodes could store", noPrimary())
+                        .remedy(on(OTHER_STANDBY, "umount --lazy $STATE")),
+                new Change(
                                 "state-disk-full",
                                 whileStopped(OTHER_STANDBY, "pgwatchdog", "mount_volume $STATE"),
                                 on(OTHER_STANDBY, "fill_volume $STATE"))
@@ -206,16 +219,17 @@ final class ChangeCatalog {
                                         SUCCESSOR,
                                         "rm $DATA/pg_wal/filler; mount -o remount,size=2g $DATA/pg_wal"),
                                 CatalogCluster::awaitStreaming,
-                                whileStopped(SUCCESSOR, "$UNIT", "unmount_volume $DATA/pg_wal")),
-                new Change(
-                                "state-disk-read-only",
-                                on(OTHER_STANDBY, "mount --bind -o ro $STATE $STATE"))
-                        .notPossible("too few nodes could store", noPrimary())
-                        .remedy(on(OTHER_STANDBY, "umount --lazy $STATE")));
+                                whileStopped(SUCCESSOR, "$UNIT", "unmount_volume $DATA/pg_wal")));
     }
 
     private static List<Change> services() {
         return List.of(
+                new Change("pools-disabled", on(STANDBYS, "systemctl disable pgpool2"))
+                        .notPossible("systemctl enable pgpool2", noPrimary())
+                        .failure(
+                                cluster -> cluster.powerOff(ALL),
+                                cluster -> cluster.powerOn(STANDBYS))
+                        .remedy(on(STANDBYS, "systemctl enable --now pgpool2")),
                 new Change("standby-stopped", on(SUCCESSOR, "systemctl stop $UNIT"))
                         .outcome(promoted(OTHER_STANDBY))
                         .undo(on(SUCCESSOR, "systemctl start $UNIT")),
@@ -224,13 +238,7 @@ final class ChangeCatalog {
                         .remedy(on(OTHER_STANDBY, "systemctl start pgwatchdog")),
                 new Change("pools-stopped", on(STANDBYS, "systemctl stop pgpool2"))
                         .notPossible("leader.*Pgpool-II", noPrimary())
-                        .remedy(on(STANDBYS, "systemctl start pgpool2")),
-                new Change("pools-disabled", on(STANDBYS, "systemctl disable pgpool2"))
-                        .notPossible("systemctl enable pgpool2", noPrimary())
-                        .failure(
-                                cluster -> cluster.powerOff(ALL),
-                                cluster -> cluster.powerOn(STANDBYS))
-                        .remedy(on(STANDBYS, "systemctl enable --now pgpool2")));
+                        .remedy(on(STANDBYS, "systemctl start pgpool2")));
     }
 
     private static List<Change> restoredPrimaries() {
@@ -258,11 +266,6 @@ final class ChangeCatalog {
     private static List<Change> copiedStandbys() {
         return List.of(
                 new Change(
-                        "standby-restored",
-                        on(SUCCESSOR, "take_backup"),
-                        WRITE,
-                        whileStopped(SUCCESSOR, "$UNIT", "rm -r $DATA; mv /var/tmp/backup $DATA")),
-                new Change(
                                 "standby-cloned",
                                 on(SUCCESSOR, "start_clone"),
                                 on(STANDBYS, "systemctl stop $UNIT"),
@@ -274,7 +277,12 @@ final class ChangeCatalog {
                         .remedy(
                                 on(SUCCESSOR, "systemctl stop clone; rm -r /var/tmp/backup"),
                                 on(OTHER_STANDBY, "systemctl start $UNIT"),
-                                BOOT_PRIMARY));
+                                BOOT_PRIMARY),
+                new Change(
+                        "standby-restored",
+                        on(SUCCESSOR, "take_backup"),
+                        WRITE,
+                        whileStopped(SUCCESSOR, "$UNIT", "rm -r $DATA; mv /var/tmp/backup $DATA")));
     }
 
     private static Step on(Hosts hosts, String script) {

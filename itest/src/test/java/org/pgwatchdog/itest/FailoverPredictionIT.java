@@ -20,7 +20,7 @@ import org.pgwatchdog.itest.net.Safety;
 /// Applies each row of the [ChangeCatalog] to a healthy cluster, reads the prediction on all nodes, fails the primary, and checks
 /// that the outcome is the predicted one. The rows share a cluster, which is replaced if one of them fails.
 ///
-/// The property `itest.changes` is a regular expression that selects rows by their names.
+/// CI runs one row of each group, and the night tests run all rows. The property `itest.changes` is a regular expression that selects rows by their names.
 @RequiresSystemd
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @RunsDatabases
@@ -28,7 +28,12 @@ class FailoverPredictionIT {
     private CatalogCluster cluster;
 
     static Stream<Change> changes() {
-        String selection = System.getProperty("itest.changes", ".*");
+        String selection = System.getProperty("itest.changes");
+        if (selection == null) {
+            return TestEnvironment.isNight()
+                    ? ChangeCatalog.rows()
+                    : ChangeCatalog.representatives();
+        }
         return ChangeCatalog.rows().filter(change -> change.name.matches(selection));
     }
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.pgwatchdog.itest.net.Command;
@@ -49,6 +50,7 @@ class FirstCommandsIT {
     }
 
     /// There, as on many servers, no program may be run in `/tmp`. The other test builds the program, so this one gets it built.
+    @Tag("night")
     @Test
     void rootOnAServer() throws IOException {
         String shown = typed("root", "exec built", demonstrations());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
@@ -30,6 +31,7 @@ class MigrationGuideIT {
         }
     }
 
+    @Tag("night")
     @Test
     void onDebian13() throws Exception {
         try (var hosts = OperatorHosts.boot(DebianRelease.TRIXIE)) {

@@ -26,6 +26,7 @@ final class TutorialIT {
         follow(new InstalledCluster(3));
     }
 
+    @Tag("night")
     @Test
     void theTutorialAlsoWorksOnTheNewestDebian() throws IOException {
         follow(InstalledCluster.of(DebianRelease.TRIXIE, 3));
