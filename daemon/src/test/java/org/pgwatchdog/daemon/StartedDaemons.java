@@ -15,7 +15,7 @@ import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 
 /// The daemons of one test: made of configuration files as `pgwatchdog run` does, all ended at its end.
-final class StartedDaemons implements AutoCloseable {
+public final class StartedDaemons implements AutoCloseable {
     private final List<Daemon> daemons = new ArrayList<>();
 
     /// One that is not started yet.
@@ -39,7 +39,7 @@ final class StartedDaemons implements AutoCloseable {
         return daemon;
     }
 
-    Daemon start(Path configuration, OptionalInt node, Path control) throws Exception {
+    public Daemon start(Path configuration, OptionalInt node, Path control) throws Exception {
         Daemon daemon = create(configuration, node, control);
         daemon.start();
         return daemon;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -71,6 +72,24 @@ class MaintenanceTest {
         assertThat(boot(0).isOn()).isFalse();
         survivor.compareWithOthers();
         assertThat(survivor.isOn()).isTrue();
+    }
+
+    @Test
+    void theNodeOfThePrimaryLeavesTheModeFirstAndEntersItLast() throws IOException {
+        boot(0);
+        List<Integer> changed = new ArrayList<>();
+        running.replaceAll((id, node) ->
+                order -> {
+                    if (order.kind().isOfMaintenance()) {
+                        changed.add(id);
+                    }
+                    return node.apply(order);
+                });
+
+        assertThat(survivor.setEverywhere(false, false).succeeded()).isTrue();
+        assertThat(survivor.setEverywhere(true, false).succeeded()).isTrue();
+
+        assertThat(changed).containsExactly(0, 2, 2, 0);
     }
 
     @Test

@@ -1,31 +1,22 @@
 package org.pgwatchdog.daemon.primary;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.pgwatchdog.daemon.peer.ScriptedChannel.PEER;
 
+import java.io.IOException;
 import java.net.ConnectException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.pgwatchdog.core.model.NodeId;
-import org.pgwatchdog.daemon.peer.PeerOrders;
+import org.pgwatchdog.daemon.peer.ScriptedChannel;
+import org.pgwatchdog.daemon.peer.ScriptedChannel.Sent;
 
+/// Nodes of earlier releases depend on the texts in this test.
 final class AddressOrdersTest {
-    private static final NodeId PEER = NodeId.of(1);
-
-    private record Replying(CompletableFuture<byte[]> reply) implements PeerOrders {
-        @Override
-        public CompletableFuture<byte[]> order(NodeId peer, byte[] order, Duration limit) {
-            return reply;
-        }
-
-        @Override
-        public void answerBy(BiFunction<NodeId, byte[], byte[]> replies) {}
-    }
+    private final ScriptedChannel channel = new ScriptedChannel();
+    private final AddressOrders orders = new AddressOrders(channel);
 
     @ParameterizedTest
     @CsvSource(
@@ -39,18 +30,31 @@ final class AddressOrdersTest {
                     ''                               | UNCONFIGURED | ''
                     """)
     void repliesOfAllReleasesAreUnderstood(String reply, AddressState state, String address) {
-        assertThat(ask(CompletableFuture.completedFuture(reply.getBytes(StandardCharsets.UTF_8))))
-                .isEqualTo(new NodeAnswer(PEER, state, address));
+        channel.replyWith(_ -> reply);
+
+        assertThat(ask(true)).isEqualTo(new NodeAnswer(PEER, state, address));
     }
 
     @Test
     void nodeThatDoesNotAnswerMayHaveTheAddress() {
-        assertThat(ask(CompletableFuture.failedFuture(new ConnectException())).state())
-                .isEqualTo(AddressState.UNKNOWN);
-        assertThat(ask(new CompletableFuture<>()).state()).isEqualTo(AddressState.UNKNOWN);
+        assertThat(ask(true).state()).isEqualTo(AddressState.UNKNOWN);
+        channel.failWith(new ConnectException());
+        assertThat(ask(true).state()).isEqualTo(AddressState.UNKNOWN);
+        channel.failWith(new IOException("timeout"));
+        assertThat(ask(true).state()).isEqualTo(AddressState.UNKNOWN);
     }
 
-    private static NodeAnswer ask(CompletableFuture<byte[]> reply) {
-        return new AddressOrders(new Replying(reply)).ask(List.of(PEER), true).join().getFirst();
+    @ParameterizedTest
+    @CsvSource({"true, primary-address claim", "false, primary-address state"})
+    void requestNeedsNoTls(boolean claim, String request) {
+        channel.allowPlaintext();
+        channel.replyWith(_ -> "primary-address held 192.0.2.9");
+
+        assertThat(ask(claim).state()).isEqualTo(AddressState.HELD);
+        assertThat(channel.sent()).containsExactly(new Sent(request, Duration.ofMillis(500)));
+    }
+
+    private NodeAnswer ask(boolean claim) {
+        return orders.ask(List.of(PEER), claim).join().getFirst();
     }
 }

@@ -2,72 +2,87 @@ package org.pgwatchdog.daemon.readiness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.pgwatchdog.daemon.peer.ScriptedChannel.PEER;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.pgwatchdog.core.model.NodeId;
-import org.pgwatchdog.daemon.peer.PeerOrders;
+import org.pgwatchdog.daemon.peer.ScriptedChannel;
+import org.pgwatchdog.daemon.peer.ScriptedChannel.Sent;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.replication.rules.HostFinding.Step;
 
+/// Nodes of earlier releases depend on the texts in this test.
 final class ReadinessOrdersTest {
-    private static final NodeId PEER = new NodeId(1);
     private static final HostQuestion QUESTION =
             new HostQuestion(
-                    HostQuestion.Kind.RESULTS,
-                    new ClusterView(true, false, 0, Set.of(0, 1)),
-                    "basis");
+                    HostQuestion.Kind.RESULTS, new ClusterView(true, false, 0, Set.of(0)), "basis");
 
-    /// A connection without TLS whose two ends are in this process.
-    private static final class Loop implements PeerOrders {
-        private BiFunction<NodeId, byte[], byte[]> replies = (_, _) -> new byte[0];
+    private static final String QUESTION_TEXT =
+            """
+            readiness {"kind":"RESULTS","view":{"inTouch":true,"paused":false,"primary":0,"attached":[0]},"basis":"basis"}\
+            """;
+    private static final HostAnswer ANSWER =
+            new HostAnswer(
+                    "f",
+                    Set.of(1),
+                    true,
+                    List.of(HostFinding.unchecked(Step.FOLLOW, 2, "no answer")),
+                    new ClientAccess(true, List.of(), Map.of("app", "12ab")));
 
-        @Override
-        public CompletableFuture<byte[]> order(NodeId peer, byte[] order, Duration limit) {
-            return CompletableFuture.completedFuture(replies.apply(peer, order));
-        }
+    private final ScriptedChannel channel = new ScriptedChannel();
+    private final ReadinessOrders orders = new ReadinessOrders(channel);
 
-        @Override
-        public void answerBy(BiFunction<NodeId, byte[], byte[]> answers) {
-            replies = answers;
-        }
+    @BeforeEach
+    void answer() {
+        orders.answerBy((_, order) -> order);
+        orders.answerQuestionsBy(
+                question -> Optional.of(ANSWER).filter(_ -> question.equals(QUESTION)));
+        channel.replyWith(channel::receive);
+    }
+
+    @Test
+    void questionAndAnswerHaveTheReleasedFormat() throws IOException {
+        assertThat(ask()).isEqualTo(ANSWER);
+        assertThat(channel.sent()).containsExactly(new Sent(QUESTION_TEXT, Duration.ofSeconds(20)));
+        assertThat(channel.receive(QUESTION_TEXT))
+                .isEqualTo(
+                        """
+                        readiness {"fingerprint":"f","backends":[1],"mayLead":true,"findings":[{"step":"FOLLOW",\
+                        "result":"UNCHECKED","backend":2,"trouble":{"code":"NOT_CHECKED","cause":"no answer","remedy":""}}],\
+                        "access":{"tls":true,"rules":[],"passwords":{"app":"12ab"}}}\
+                        """);
     }
 
     @Test
     void anAnswerWithoutTlsLacksOnlyTheChecksums() throws IOException {
-        HostAnswer answer =
-                new HostAnswer(
-                        "f",
-                        Set.of(1),
-                        true,
-                        List.of(HostFinding.unchecked(Step.FOLLOW, 2, "no answer")),
-                        new ClientAccess(true, List.of(), Map.of("app", "12ab")));
-        ReadinessOrders orders = new ReadinessOrders(new Loop());
-        orders.answerBy((_, order) -> order);
-        orders.answerQuestionsBy(
-                question -> Optional.of(answer).filter(_ -> question.equals(QUESTION)));
+        channel.allowPlaintext();
 
-        assertThat(orders.ask(PEER, QUESTION))
-                .isEqualTo(answer.withoutPasswords())
-                .isNotEqualTo(answer);
+        assertThat(ask()).isEqualTo(ANSWER.withoutPasswords()).isNotEqualTo(ANSWER);
     }
 
     @Test
     void theReplyOfAnotherReleaseIsNoEvidence() {
         for (String reply : List.of("", "{\"failure\":{}}", "readiness {}", "readiness [")) {
-            Loop loop = new Loop();
-            loop.answerBy((_, _) -> reply.getBytes(StandardCharsets.UTF_8));
-            assertThatThrownBy(() -> new ReadinessOrders(loop).ask(PEER, QUESTION))
-                    .hasMessageContaining("upgrade all nodes");
+            channel.replyWith(_ -> reply);
+            assertThatThrownBy(this::ask).hasMessageContaining("upgrade all nodes");
         }
+    }
+
+    @Test
+    void thePrefixAloneMeansThatTheChecksAreLate() {
+        channel.replyWith(_ -> "readiness ");
+
+        assertThatThrownBy(this::ask).hasMessage("it has not answered in time");
+    }
+
+    private HostAnswer ask() throws IOException {
+        return orders.ask(PEER, QUESTION);
     }
 }

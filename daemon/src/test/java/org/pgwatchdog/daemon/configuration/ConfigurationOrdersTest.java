@@ -1,0 +1,83 @@
+package org.pgwatchdog.daemon.configuration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.pgwatchdog.daemon.peer.ScriptedChannel.PEER;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.pgwatchdog.daemon.peer.ScriptedChannel;
+import org.pgwatchdog.daemon.peer.ScriptedChannel.Sent;
+import org.pgwatchdog.replication.ConfigurationChange;
+import org.pgwatchdog.replication.ConfigurationChange.Outcome;
+
+/// Nodes of earlier releases depend on the texts in this test.
+final class ConfigurationOrdersTest {
+    private static final ConfigurationChange CHANGE =
+            ConfigurationChange.of(ConfigurationChange.Kind.SET, "search_path", "'a'");
+    private static final String CHANGE_TEXT =
+            """
+            configuration {"kind":"SET","name":"search_path","value":"\\u0027a\\u0027","hba":"","ident":""}\
+            """;
+
+    private final ScriptedChannel channel = new ScriptedChannel();
+    private final ConfigurationOrders orders = new ConfigurationOrders(channel);
+
+    @BeforeEach
+    void answer() {
+        orders.answerBy((_, request) -> request);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"check, false", "apply, true"})
+    void changeCanBeFetchedOnlyDuringItsRequest(String step, boolean apply) throws IOException {
+        channel.replyWith(request -> {
+            assertThat(channel.receive(request.replace(step, "fetch"))).isEqualTo(CHANGE_TEXT);
+            return """
+            configuration {"outcomes":[{"backend":1,"effect":"REFUSED","details":["no"],"needsRestart":false}]}\
+            """;
+        });
+
+        assertThat(run(apply)).containsExactly(Outcome.refused(1, "no"));
+
+        Sent sent = channel.sent().getFirst();
+        assertThat(sent.text()).matches("configuration " + step + " [-0-9a-f]{36}");
+        assertThat(sent.timeout()).hasSeconds(45);
+        assertThat(channel.receive(sent.text().replace(step, "fetch"))).isEmpty();
+    }
+
+    @Test
+    void receiverFetchesTheChange() {
+        channel.replyWith(_ -> CHANGE_TEXT);
+        assertThat(channel.receive("configuration apply 17"))
+                .isEqualTo("configuration {\"outcomes\":[]}");
+        assertThat(channel.sent())
+                .containsExactly(new Sent("configuration fetch 17", Duration.ofSeconds(10)));
+
+        channel.replyWith(_ -> "");
+        assertThat(channel.receive("configuration apply 17")).isEmpty();
+    }
+
+    @Test
+    void everyStepNeedsTls() {
+        channel.replyWith(request -> {
+            channel.allowPlaintext();
+            assertThat(channel.receive(request.replace("apply", "fetch"))).isEmpty();
+            return "";
+        });
+        assertThatThrownBy(() -> run(true)).hasMessageContaining("has peer_tls = 'optional'");
+
+        assertThatThrownBy(() -> run(true)).hasMessageContaining("node 1 may connect without TLS");
+        assertThat(channel.receive("configuration apply 17")).isEmpty();
+        assertThat(channel.sent()).hasSize(1);
+    }
+
+    private List<Outcome> run(boolean apply) throws IOException {
+        return orders.runOn(PEER, CHANGE, apply);
+    }
+}
