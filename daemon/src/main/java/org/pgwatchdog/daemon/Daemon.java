@@ -29,7 +29,7 @@ import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.bridge.BridgedPool;
 import org.pgwatchdog.daemon.bridge.DatabaseDriver;
-import org.pgwatchdog.daemon.configuration.ConfigurationOrders;
+import org.pgwatchdog.daemon.configuration.ConfigurationRequests;
 import org.pgwatchdog.daemon.configuration.ConfigurationRollout;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
@@ -44,20 +44,20 @@ import org.pgwatchdog.daemon.http.DatabaseCheckPort;
 import org.pgwatchdog.daemon.http.HttpEndpoint;
 import org.pgwatchdog.daemon.http.LeaderPort;
 import org.pgwatchdog.daemon.key.KeyChange;
-import org.pgwatchdog.daemon.key.KeyOrders;
+import org.pgwatchdog.daemon.key.KeyRequests;
 import org.pgwatchdog.daemon.key.LocalKey;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.loop.ProcessClock;
-import org.pgwatchdog.daemon.peer.PeerOrders;
+import org.pgwatchdog.daemon.peer.PeerRequests;
+import org.pgwatchdog.daemon.peer.RequestChannel;
 import org.pgwatchdog.daemon.placement.LocalServers;
-import org.pgwatchdog.daemon.primary.AddressOrders;
+import org.pgwatchdog.daemon.primary.AddressRequests;
 import org.pgwatchdog.daemon.reach.ClientProbe;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.reach.Suspects;
 import org.pgwatchdog.daemon.readiness.FailoverReadiness;
 import org.pgwatchdog.daemon.readiness.NodeCondition;
-import org.pgwatchdog.daemon.readiness.ReadinessOrders;
 import org.pgwatchdog.daemon.record.RecordMembers;
 import org.pgwatchdog.daemon.restart.RestartMark;
 import org.pgwatchdog.daemon.restart.RestartNote;
@@ -124,8 +124,8 @@ public final class Daemon {
     private final NodeListeners listeners;
     private final ConfigReload reload;
     private final LocalKey localKey;
-    private final KeyOrders orders;
-    private final ConfigurationOrders configuration;
+    private final PeerRequests peers;
+    private final ConfigurationRequests configuration;
     private final RecordMembers records;
     private final NodeBridge bridge;
     private final FencedDatabases databases;
@@ -162,11 +162,9 @@ public final class Daemon {
                         Optional.of(restartNote));
         this.suspects = new Suspects(this::clusterNow, notices, escalation::warmUp);
         this.localKey = localKeyOf(options);
-        this.orders = new KeyOrders(this::peerOrders, localKey);
-        this.configuration = new ConfigurationOrders(orders);
-        var addressOrders = new AddressOrders(configuration);
-        var questions = new ReadinessOrders(addressOrders);
-        this.records = new RecordMembers(settings, questions);
+        this.peers = new PeerRequests(settings.cluster().localId(), this::requestChannel);
+        KeyRequests.register(peers, localKey);
+        this.records = new RecordMembers(settings, peers);
         var commands = new OperatorCommands();
         ControlHandler controlHandler = new ControlHandler(commands);
         this.bridge =
@@ -180,6 +178,7 @@ public final class Daemon {
                                 clock,
                                 notices,
                                 commands,
+                                peers,
                                 records),
                         controlHandler);
         this.databases =
@@ -192,7 +191,13 @@ public final class Daemon {
                         this::mayResume);
         bridge.onPrimarySilent(databases::primarySilent);
         bridge.replication().ifPresent(managed -> managed.maintenance().governs(databases));
-        this.primaryAddress = primaryAddressOf(addressOrders);
+        this.configuration =
+                new ConfigurationRequests(
+                        peers,
+                        bridge.replication()
+                                .map(ManagedReplication::configurators)
+                                .orElse(List.of()));
+        this.primaryAddress = primaryAddressOf(new AddressRequests(peers));
         this.stack = stackFor(options, controlHandler);
         this.watches =
                 new Watches(
@@ -202,7 +207,7 @@ public final class Daemon {
                         peerReports,
                         controlHandler::handOver,
                         notices);
-        this.readiness = readinessOf(options, questions);
+        this.readiness = readinessOf(options);
         this.reports = reportsOf(options);
         this.listeners = listenersOf(controlHandler, lease);
         this.reload = new ConfigReload(options, notices, () -> this.settings, this::take);
@@ -213,7 +218,7 @@ public final class Daemon {
                         this::networkChanged);
     }
 
-    private Optional<PrimaryAddress> primaryAddressOf(AddressOrders peers) throws StartupFailure {
+    private Optional<PrimaryAddress> primaryAddressOf(AddressRequests peers) throws StartupFailure {
         Optional<WatchdogSettings> own = settings.forPrimaryAddress();
         if (own.isEmpty()) {
             return Optional.empty();
@@ -243,7 +248,7 @@ public final class Daemon {
                 notices);
     }
 
-    private FailoverReadiness readinessOf(RunOptions options, ReadinessOrders questions) {
+    private FailoverReadiness readinessOf(RunOptions options) {
         NodeCondition condition =
                 new NodeCondition(
                         () -> !pools.said().orElse(true),
@@ -257,7 +262,7 @@ public final class Daemon {
                 this::clusterNow,
                 condition,
                 bridge.replication(),
-                questions,
+                peers,
                 notices);
     }
 
@@ -408,9 +413,8 @@ public final class Daemon {
                             LifecheckStatus.STARTED,
                             "the life check runs"));
         }
-        bridge.replication().ifPresent(managed -> configuration.manage(managed.configurators()));
         readiness.start();
-        orders.start();
+        peers.start();
         bridge.start();
         primaryAddress.ifPresent(PrimaryAddress::start);
         localKey.start();
@@ -562,8 +566,8 @@ public final class Daemon {
         return stack.ask(peer, question);
     }
 
-    private PeerOrders peerOrders() {
-        return stack.orders();
+    private RequestChannel requestChannel() {
+        return stack.requestChannel();
     }
 
     private CompletableFuture<ClusterSnapshot> clusterNow() {
@@ -740,7 +744,7 @@ public final class Daemon {
         @Override
         public ControlAnswer changeKey(ControlRequest.ChangeKey request) {
             return CoreAnswers.await(clusterNow())
-                    .map(now -> new KeyChange(settings, now, localKey, orders).run(request))
+                    .map(now -> new KeyChange(settings, now, peers).run(request))
                     .orElseGet(() -> ControlAnswer.failed("the node is stopping or overloaded"));
         }
 

@@ -24,8 +24,8 @@ import org.pgwatchdog.daemon.loop.FlightRecorder;
 import org.pgwatchdog.daemon.peer.KnownPeers;
 import org.pgwatchdog.daemon.peer.PacketMetadata;
 import org.pgwatchdog.daemon.peer.PeerMesh;
-import org.pgwatchdog.daemon.peer.PeerOrders;
 import org.pgwatchdog.daemon.peer.PeerSecurity;
+import org.pgwatchdog.daemon.peer.RequestChannel;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.status.HybridClock;
@@ -180,7 +180,7 @@ final class ModernStack implements ProtocolStack {
     }
 
     @Override
-    public PeerOrders orders() {
+    public RequestChannel requestChannel() {
         return mesh;
     }
 

@@ -159,7 +159,7 @@ record NodeReports(
                         watches.drift().monitors(),
                         watches.drift().readiness(),
                         escalation.vip().region());
-        Optional<CompletableFuture<PrimaryAddressReport>> address =
+        Optional<Supplier<PrimaryAddressReport>> address =
                 primaryAddress.map(PrimaryAddress::report);
         Supplier<ClientService> service = clients.start(settings.get(), cluster, report);
         ReplicationStatus replication =
@@ -184,6 +184,6 @@ record NodeReports(
                 Instant.now(),
                 history.notices().problems(),
                 figures.uptime(),
-                address.map(CompletableFuture::join));
+                address.map(Supplier::get));
     }
 }

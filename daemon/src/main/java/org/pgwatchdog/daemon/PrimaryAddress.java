@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
@@ -17,7 +16,7 @@ import org.pgwatchdog.daemon.drift.DriftWatch;
 import org.pgwatchdog.daemon.failover.FencedDatabases;
 import org.pgwatchdog.daemon.failover.ManagedReplication;
 import org.pgwatchdog.daemon.primary.AddressKeeper;
-import org.pgwatchdog.daemon.primary.AddressOrders;
+import org.pgwatchdog.daemon.primary.AddressRequests;
 import org.pgwatchdog.daemon.primary.AddressState;
 import org.pgwatchdog.daemon.primary.HolderMarker;
 import org.pgwatchdog.daemon.primary.NodeAnswer;
@@ -55,7 +54,7 @@ final class PrimaryAddress {
             Supplier<MonotonicTime> clock,
             FencedDatabases databases,
             ManagedReplication replication,
-            AddressOrders peers,
+            AddressRequests peers,
             NoticeLog notices) {}
 
     /// Opens and runs nothing.
@@ -77,7 +76,7 @@ final class PrimaryAddress {
                                 () ->
                                         node.replication()
                                                 .localRole(node.databases()::isPermittedPrimary),
-                                () -> node.peers().ask(peers(), true).join(),
+                                () -> node.peers().ask(peers(), true).get(),
                                 new HolderMarker(
                                         settings.control().stateDirectory(),
                                         settings.cluster().localAddress().wdPort()),
@@ -152,13 +151,14 @@ final class PrimaryAddress {
         }
     }
 
-    /// Asks all nodes for the status. The result is complete within half a second.
-    CompletableFuture<PrimaryAddressReport> report() {
-        return node.peers().ask(peers(), false).thenApply(this::report);
+    /// Asks all nodes for the status, and returns at once. The result blocks for at most half a second.
+    Supplier<PrimaryAddressReport> report() {
+        Supplier<List<NodeAnswer>> answers = node.peers().ask(peers(), false);
+        var own = new NodeAnswer(settings.cluster().localId(), keeper.state(), name);
+        return () -> report(own, answers.get());
     }
 
-    private PrimaryAddressReport report(List<NodeAnswer> answers) {
-        var own = new NodeAnswer(settings.cluster().localId(), keeper.state(), name);
+    private PrimaryAddressReport report(NodeAnswer own, List<NodeAnswer> answers) {
         List<NodeAnswer> all =
                 Stream.concat(Stream.of(own), answers.stream())
                         .sorted(Comparator.comparingInt(one -> one.node().value()))

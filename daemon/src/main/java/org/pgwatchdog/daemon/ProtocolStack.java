@@ -10,7 +10,7 @@ import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.DatabaseEventId;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.loop.CoreLoop;
-import org.pgwatchdog.daemon.peer.PeerOrders;
+import org.pgwatchdog.daemon.peer.RequestChannel;
 import org.pgwatchdog.lifecheck.Lifecheck;
 
 /// One generation of the watchdog protocol, from the sockets to the core: [ModernStack] for Pgpool-II 3.5 and later,
@@ -45,9 +45,9 @@ interface ProtocolStack extends AutoCloseable {
     /// reason.
     CompletableFuture<byte[]> ask(NodeId peer, byte[] question);
 
-    /// The way for orders about the databases of other nodes.
-    default PeerOrders orders() {
-        return PeerOrders.NONE;
+    /// The channel for requests between pgwatchdog nodes.
+    default RequestChannel requestChannel() {
+        return RequestChannel.NONE;
     }
 
     /// The addresses of other hosts that try to join as this node.

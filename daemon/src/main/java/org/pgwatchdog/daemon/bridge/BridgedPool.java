@@ -41,6 +41,7 @@ import org.pgwatchdog.core.model.PoolRole;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.failover.ManagedReplication;
 import org.pgwatchdog.daemon.failover.SilentHosts;
+import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.daemon.record.RecordMembers;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.replication.SlowServers;
@@ -71,7 +72,6 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
     /// @param core gives the core an event; false if the core refuses it
     /// @param snapshot returns the core's snapshot
     /// @param clock the core's clock
-    /// @param peers the way for orders about the databases of other nodes, and to the cluster record
     /// @param commandsRan is told when the operator's commands for an event have run
     public record Node(
             Predicate<Event> core,
@@ -80,7 +80,8 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
             Supplier<MonotonicTime> clock,
             NoticeLog notices,
             Orders orders,
-            RecordMembers peers) {}
+            PeerRequests peers,
+            RecordMembers records) {}
 
     /// Commands of other nodes for this daemon.
     public interface Orders {
@@ -115,7 +116,10 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
                                         settings,
                                         secrets.keyFile(),
                                         new ManagedReplication.Node(
-                                                node.snapshot(), node.peers(), node.notices()),
+                                                node.snapshot(),
+                                                node.peers(),
+                                                node.records(),
+                                                node.notices()),
                                         bridge,
                                         clients))
                         : Optional.empty();

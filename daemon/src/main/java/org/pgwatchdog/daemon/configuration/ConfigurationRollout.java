@@ -2,6 +2,7 @@ package org.pgwatchdog.daemon.configuration;
 
 import com.google.gson.JsonParser;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
@@ -33,7 +33,7 @@ public record ConfigurationRollout(
         WatchdogSettings settings,
         ClusterSnapshot cluster,
         ManagedReplication replication,
-        ConfigurationOrders orders,
+        ConfigurationRequests requests,
         NoticeLog notices) {
 
     /// Blocks, with a limit for each node. The data of a successful answer are a [ConfigurationResult].
@@ -54,8 +54,7 @@ public record ConfigurationRollout(
                 .forEach(id ->
                         outcomes.put(
                                 id, Outcome.skipped(id, "no pgwatchdog manages it on its host")));
-        Task.each("configuration-check", nodes, nodes.size(), node -> on(node, change, false))
-                .forEach(found -> found.forEach(one -> outcomes.put(one.backend(), one)));
+        on(nodes, change, false).forEach(one -> outcomes.put(one.backend(), one));
         if (request.apply()) {
             apply(change, nodes, outcomes);
         }
@@ -87,7 +86,7 @@ public record ConfigurationRollout(
                                                 one.backend(),
                                                 "another server has refused the change")));
             } else if (planned.stream().anyMatch(one -> one.effect() != Effect.SKIPPED)) {
-                on(node, change, true).forEach(one -> outcomes.put(one.backend(), one));
+                on(List.of(node), change, true).forEach(one -> outcomes.put(one.backend(), one));
             }
         }
     }
@@ -104,12 +103,12 @@ public record ConfigurationRollout(
     }
 
     private ConfigurationChange ownRules() throws IOException {
-        if (orders.servers().size() != 1) {
+        if (replication.configurators().size() != 1) {
             throw new IOException(
                     "this command must run on a host with exactly one PostgreSQL server");
         }
         try {
-            return orders.servers().getFirst().ownRules();
+            return replication.configurators().getFirst().ownRules();
         } catch (IOException e) {
             throw new IOException(
                     e.getMessage()
@@ -132,21 +131,24 @@ public record ConfigurationRollout(
                 .toList();
     }
 
-    private List<Outcome> on(NodeId node, ConfigurationChange change, boolean apply) {
-        try {
-            if (node.equals(cluster.local())) {
-                return orders.runHere(change, apply);
-            }
+    private List<Outcome> on(List<NodeId> nodes, ConfigurationChange change, boolean apply) {
+        List<Outcome> outcomes = new ArrayList<>();
+        List<NodeId> reachable = new ArrayList<>();
+        for (NodeId node : nodes) {
             NodeSnapshot peer = cluster.node(node.value()).orElseThrow();
-            if (!peer.reachable() || peer.kind() != NodeSnapshot.Kind.PGWATCHDOG) {
-                throw new IOException("pgwatchdog on its host cannot be reached");
+            if (node.equals(cluster.local())
+                    || (peer.reachable() && peer.kind() == NodeSnapshot.Kind.PGWATCHDOG)) {
+                reachable.add(node);
+            } else {
+                outcomes.addAll(skipped(node, "pgwatchdog on its host cannot be reached"));
             }
-            return orders.runOn(node, change, apply);
-        } catch (IOException e) {
-            return backendsOf(node).stream()
-                    .map(id -> Outcome.skipped(id, String.valueOf(e.getMessage())))
-                    .toList();
         }
+        outcomes.addAll(requests.run(reachable, change, apply, this::skipped));
+        return outcomes;
+    }
+
+    private List<Outcome> skipped(NodeId node, String reason) {
+        return backendsOf(node).stream().map(id -> Outcome.skipped(id, reason)).toList();
     }
 
     private List<Integer> backends() {

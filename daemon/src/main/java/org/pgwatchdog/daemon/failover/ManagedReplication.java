@@ -1,6 +1,5 @@
 package org.pgwatchdog.daemon.failover;
 
-import com.google.gson.JsonParseException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +18,7 @@ import org.pgwatchdog.bridge.pool.ReplicationAccess;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.daemon.record.RecordMembers;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.database.LocalServer;
@@ -37,7 +37,6 @@ import org.pgwatchdog.replication.rules.Trouble;
 
 /// Replication on a running node with `manage_replication = on`. Thread-safe.
 public final class ManagedReplication implements ReplicationAccess, AutoCloseable {
-    private static final byte[] NOT_HERE = new byte[0];
 
     private final Node node;
     private final NodeCluster cluster;
@@ -49,10 +48,10 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
     /// What it needs of its node.
     ///
     /// @param snapshot the cluster as the core sees it now
-    /// @param peers gets orders only after [#start]
     public record Node(
             Supplier<CompletableFuture<ClusterSnapshot>> snapshot,
-            RecordMembers peers,
+            PeerRequests peers,
+            RecordMembers records,
             NoticeLog notices) {}
 
     /// @param keyFile `.pgpoolkey`, which decrypts `AES…` passwords
@@ -92,9 +91,9 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
         return replication.slowServers();
     }
 
-    /// Returns at once.
+    /// Begins to manage the servers and to accept orders. Returns at once.
     public void start() {
-        node.peers().answerBy(this::reply);
+        node.peers().register(OrderJson.REQUEST, this::answer);
         replication.start();
         maintenance().start();
     }
@@ -104,28 +103,17 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
         replication.changed();
     }
 
-    private byte[] reply(NodeId peer, byte[] bytes) {
-        Optional<Reply> reply;
-        try {
-            Order order = OrderJson.order(OrderJson.json(bytes));
-            reply =
-                    order.kind().isOfFailover() && !cluster.mayFailOver(peer)
-                            ? Optional.of(
-                                    Reply.failed(
-                                            order.backend(),
-                                            "the node of backend "
-                                                    + order.backend()
-                                                    + " does not recognize node "
-                                                    + peer
-                                                    + " as its leader"))
-                            : answer(order);
-        } catch (JsonParseException | IllegalArgumentException e) {
-            reply = Optional.of(Reply.failed(-1, String.valueOf(e.getMessage())));
+    private Optional<Reply> answer(NodeId peer, Order order) {
+        if (order.kind().isOfFailover() && !cluster.mayFailOver(peer)) {
+            return Optional.of(
+                    Reply.failed(
+                            order.backend(),
+                            "the node of backend "
+                                    + order.backend()
+                                    + " does not recognize node "
+                                    + peer
+                                    + " as its leader"));
         }
-        return reply.map(one -> OrderJson.bytes(OrderJson.of(one))).orElse(NOT_HERE);
-    }
-
-    private Optional<Reply> answer(Order order) {
         return switch (order.kind()) {
             case EXPECT_RESTART -> Optional.of(cluster.restarts().receive(order.backend()));
             case BEGIN_MAINTENANCE, END_MAINTENANCE, MAINTENANCE_STATE ->

@@ -1,20 +1,13 @@
 package org.pgwatchdog.daemon.failover;
 
-import com.google.gson.JsonParseException;
-import java.io.IOException;
-import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -36,6 +29,9 @@ import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.core.model.WitnessStanding;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
+import org.pgwatchdog.daemon.peer.PendingReply;
+import org.pgwatchdog.daemon.peer.RequestFailure;
+import org.pgwatchdog.daemon.peer.RequestFailure.Reason;
 import org.pgwatchdog.daemon.placement.BackendHosts;
 import org.pgwatchdog.database.MaintenanceMarker;
 import org.pgwatchdog.replication.Cluster;
@@ -63,10 +59,8 @@ final class NodeCluster implements Cluster, Nodes {
     /// How long they wait for the local pgpool once the new primary is there.
     private static final Duration POOL_HOLD = Duration.ofSeconds(5);
 
-    /// While an order with at least this time limit runs, the sender checks every [#LOSS_CHECK] whether the receiver is lost.
+    /// While an order with at least this time limit runs, the sender checks whether the receiver is lost.
     private static final Duration LONG_ORDER = Duration.ofMinutes(1);
-
-    private static final Duration LOSS_CHECK = Duration.ofMillis(500);
 
     private final WatchdogSettings settings;
     private final ManagedReplication.Node node;
@@ -232,15 +226,15 @@ final class NodeCluster implements Cluster, Nodes {
                 continue;
             }
             try {
-                Optional<Reply> reply = exchange(id, order);
-                if (reply.isPresent()) {
-                    return reply;
+                return Optional.of(await(node.peers().send(id, OrderJson.REQUEST, order), order));
+            } catch (RequestFailure e) {
+                if (e.reason() == Reason.INTERRUPTED) {
+                    return failed(order, e);
                 }
-            } catch (ConnectException _) {
-                // The caller reaches the database by SQL instead.
-            } catch (IOException e) {
-                unanswered =
-                        Optional.of(Reply.failed(order.backend(), String.valueOf(e.getMessage())));
+                // If no node has accepted the order, the caller reaches the database by SQL.
+                if (e.reason() != Reason.NOT_CONNECTED && e.reason() != Reason.EMPTY_REPLY) {
+                    unanswered = failed(order, e);
+                }
             }
         }
         return unanswered;
@@ -248,56 +242,42 @@ final class NodeCluster implements Cluster, Nodes {
 
     @Override
     public Optional<Reply> ask(NodeId id, Order order) {
+        return replyTo(order, node.peers().send(id, OrderJson.REQUEST, order));
+    }
+
+    @Override
+    public List<Reply> askOthers(Order order) {
+        List<NodeId> others =
+                nodes().stream().filter(id -> !isLocal(id) && isReachable(id)).toList();
+        return node.peers().askAll(others, OrderJson.REQUEST, order).stream()
+                .flatMap(pending -> replyTo(order, pending).stream())
+                .toList();
+    }
+
+    private Optional<Reply> replyTo(Order order, PendingReply<Reply> pending) {
         try {
-            return exchange(id, order);
-        } catch (IOException e) {
-            return Optional.of(Reply.failed(order.backend(), String.valueOf(e.getMessage())));
+            return Optional.of(await(pending, order));
+        } catch (RequestFailure e) {
+            return e.reason() == Reason.EMPTY_REPLY ? Optional.empty() : failed(order, e);
         }
     }
 
-    private Optional<Reply> exchange(NodeId id, Order order) throws IOException {
-        try {
-            CompletableFuture<byte[]> coming =
-                    node.peers()
-                            .order(id, OrderJson.bytes(OrderJson.of(order)), order.kind().limit());
-            boolean isPlanned =
-                    !order.kind().isOfFailover() && order.kind().limit().compareTo(LONG_ORDER) >= 0;
-            byte[] reply = isPlanned ? awaitUnlessLost(id, coming) : coming.get();
-            return reply.length == 0
-                    ? Optional.empty()
-                    : Optional.of(OrderJson.reply(OrderJson.json(reply)));
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof ConnectException unconnected) {
-                throw unconnected;
-            }
-            throw new IOException("node " + id + " does not answer", e);
-        } catch (JsonParseException | IllegalArgumentException e) {
-            throw new IOException("the reply of node " + id + " is not understood", e);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            return Optional.of(Reply.failed(order.backend(), "this node is stopping"));
-        }
+    private static Optional<Reply> failed(Order order, RequestFailure failure) {
+        return Optional.of(Reply.failed(order.backend(), String.valueOf(failure.getMessage())));
     }
 
     /// The reply has its own time limit, but an operator should not wait minutes for a host that has lost power.
-    private byte[] awaitUnlessLost(NodeId id, CompletableFuture<byte[]> coming)
-            throws IOException, ExecutionException, InterruptedException {
-        while (true) {
-            try {
-                return coming.get(LOSS_CHECK.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (TimeoutException e) {
-                if (snapshot()
-                        .flatMap(now -> now.node(id.value()))
-                        .filter(one -> !one.reachable())
-                        .isPresent()) {
-                    throw new IOException(
-                            "node "
-                                    + id
-                                    + " was lost before it reported the result; see pgwatchdog status",
-                            e);
-                }
-            }
-        }
+    private Reply await(PendingReply<Reply> pending, Order order) throws RequestFailure {
+        boolean isPlanned =
+                !order.kind().isOfFailover() && order.kind().limit().compareTo(LONG_ORDER) >= 0;
+        return isPlanned ? pending.awaitUnless(this::isLost) : pending.await();
+    }
+
+    private boolean isLost(NodeId id) {
+        return snapshot()
+                .flatMap(now -> now.node(id.value()))
+                .filter(one -> !one.reachable())
+                .isPresent();
     }
 
     @Override
@@ -427,7 +407,7 @@ final class NodeCluster implements Cluster, Nodes {
     @Override
     public List<RecordMember> recordMembers() {
         Optional<ClusterSnapshot> now = snapshot();
-        return node.peers()
+        return node.records()
                 .all(id ->
                         now.flatMap(it -> it.node(id.value()))
                                 .filter(one -> one.kind() == NodeSnapshot.Kind.PGWATCHDOG)
@@ -436,7 +416,7 @@ final class NodeCluster implements Cluster, Nodes {
 
     @Override
     public RecordCopy localRecord() {
-        return node.peers().local();
+        return node.records().local();
     }
 
     @Override

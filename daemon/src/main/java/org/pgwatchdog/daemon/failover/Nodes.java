@@ -28,11 +28,7 @@ interface Nodes {
     /// Writes a line into the log and the events.
     void tell(boolean warning, String text);
 
-    /// Sends an order to all other nodes that can be reached, and returns the replies of those that are responsible for it.
-    default List<Reply> askOthers(Order order) {
-        return nodes().stream()
-                .filter(id -> !isLocal(id) && isReachable(id))
-                .flatMap(id -> ask(id, order).stream())
-                .toList();
-    }
+    /// Sends an order to all other nodes that can be reached, at the same time. Returns the replies of those that are
+    /// responsible for it.
+    List<Reply> askOthers(Order order);
 }

@@ -4,11 +4,14 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonDeserializer;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Objects;
+import org.pgwatchdog.daemon.peer.RequestType;
+import org.pgwatchdog.daemon.peer.RequestType.Codec;
+import org.pgwatchdog.daemon.peer.RequestType.Tls;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.rules.Details;
@@ -27,6 +30,17 @@ public final class OrderJson {
 
     /// Other releases recognize this text, so it must not change.
     private static final String UNKNOWN = "this version knows no such ";
+
+    /// The request that carries an order. It has no prefix, so it also receives the requests of unknown types. An empty reply
+    /// means that the node is not responsible for the order.
+    static final RequestType<Order, Reply> REQUEST =
+            new RequestType<>(
+                    "",
+                    new Codec<>(order -> of(order).toString(), text -> order(parse(text))),
+                    new Codec<>(reply -> of(reply).toString(), text -> reply(parse(text))),
+                    failure -> of(Reply.failed(-1, failure.causeMessage())).toString(),
+                    order -> order.kind().limit(),
+                    Tls.OPTIONAL);
 
     private OrderJson() {}
 
@@ -66,13 +80,17 @@ public final class OrderJson {
         return read(json, Reply.class);
     }
 
-    static byte[] bytes(JsonElement json) {
-        return json.toString().getBytes(StandardCharsets.UTF_8);
+    /// The format of a message between nodes that is written by [#text].
+    public static <T extends Record> Codec<T> codec(Class<T> type) {
+        return new Codec<>(OrderJson::text, text -> read(parse(text), type));
     }
 
-    /// @throws JsonParseException if they are no JSON
-    static JsonElement json(byte[] bytes) {
-        return JsonParser.parseString(new String(bytes, StandardCharsets.UTF_8));
+    private static JsonElement parse(String text) {
+        try {
+            return JsonParser.parseString(text);
+        } catch (JsonParseException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 
     /// Writes another message that contains values of the module `replication`.

@@ -10,6 +10,8 @@ import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.json.JsonOut;
+import org.pgwatchdog.daemon.peer.PeerRequests;
+import org.pgwatchdog.daemon.peer.RequestFailure;
 
 /// Directs one run of `pgwatchdog change-key`: takes all nodes through each [KeyStep]. It keeps no state of its own, so any
 /// node can resume an interrupted change.
@@ -18,8 +20,7 @@ import org.pgwatchdog.daemon.json.JsonOut;
 /// accept a key and the last to finish, so two changes that begin on different hosts cannot mix.
 ///
 /// @param cluster the nodes at the start of the run
-public record KeyChange(
-        WatchdogSettings settings, ClusterSnapshot cluster, LocalKey local, KeyOrders peers) {
+public record KeyChange(WatchdogSettings settings, ClusterSnapshot cluster, PeerRequests peers) {
     /// Blocks, with a limit for each step. The data of a successful answer are `{"key": …}`.
     public ControlAnswer run(ControlRequest.ChangeKey request) {
         List<KeyState> states = new ArrayList<>();
@@ -122,11 +123,9 @@ public record KeyChange(
 
     private KeyState take(NodeSnapshot node, KeyStep step, String key) throws IOException {
         try {
-            return node.id().equals(cluster.local())
-                    ? local.take(step, key)
-                    : peers.send(node.id(), step, key);
-        } catch (IOException failed) {
-            throw new IOException(nameOf(node) + ": " + failed.getMessage(), failed);
+            return peers.ask(node.id(), KeyRequests.STEP, new KeyRequests.Step(step, key));
+        } catch (RequestFailure failed) {
+            throw new IOException(nameOf(node) + ": " + failed.explanation(), failed);
         }
     }
 

@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
 /// ever blocks the loop: names are resolved on worker threads.
 ///
 /// Each connection fails alone: whatever one peer sends or leaves unread closes that connection only.
-public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerConnection.Owner {
+public final class PeerMesh implements AutoCloseable, Peers, RequestChannel, PeerConnection.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(PeerMesh.class);
 
     /// How long the resolution of a host name may take.
@@ -207,8 +207,8 @@ public final class PeerMesh implements AutoCloseable, Peers, PeerOrders, PeerCon
     }
 
     @Override
-    public CompletableFuture<byte[]> order(NodeId peer, byte[] order, Duration limit) {
-        return ask(orderRpc, peer, order, limit);
+    public CompletableFuture<byte[]> request(NodeId peer, byte[] request, Duration timeout) {
+        return ask(orderRpc, peer, request, timeout);
     }
 
     @Override

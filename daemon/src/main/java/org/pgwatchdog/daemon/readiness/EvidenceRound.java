@@ -1,20 +1,20 @@
 package org.pgwatchdog.daemon.readiness;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
-import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.core.model.WitnessStanding;
+import org.pgwatchdog.daemon.peer.PeerRequests;
+import org.pgwatchdog.daemon.peer.RequestFailure;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Evidence;
 import org.pgwatchdog.replication.rules.HostFinding;
@@ -24,9 +24,9 @@ import org.pgwatchdog.replication.rules.HostFinding;
 final class EvidenceRound {
 
     private final Scope scope;
-    private final Nodes nodes;
-    private final Map<NodeId, HostAnswer> answers = new ConcurrentHashMap<>();
-    private final Map<NodeId, String> failures = new ConcurrentHashMap<>();
+    private final PeerRequests peers;
+    private final Map<NodeId, HostAnswer> answers = new HashMap<>();
+    private final Map<NodeId, String> failures = new HashMap<>();
     private String basis = "";
     private Optional<ClientAccess> served;
 
@@ -63,16 +63,11 @@ final class EvidenceRound {
         }
     }
 
-    /// Puts a question to a node, which may be this one.
-    interface Nodes {
-        HostAnswer ask(NodeId node, HostQuestion question) throws IOException;
-    }
-
     /// @param served the result of [#served] in the previous round
-    EvidenceRound(Scope scope, Nodes nodes, Optional<ClientAccess> served) {
+    EvidenceRound(Scope scope, PeerRequests peers, Optional<ClientAccess> served) {
         this.served = served;
         this.scope = scope;
-        this.nodes = nodes;
+        this.peers = peers;
         scope.builtIn().forEach(id -> failures.put(id, "it runs the built-in watchdog"));
     }
 
@@ -144,18 +139,12 @@ final class EvidenceRound {
         List<NodeId> asked =
                 scope.joined().stream().filter(id -> !failures.containsKey(id)).toList();
         answers.clear();
-        var _ =
-                Task.each(
-                        "readiness-question",
-                        asked,
-                        asked.size(),
-                        id -> {
-                            try {
-                                answers.put(id, nodes.ask(id, question));
-                            } catch (IOException e) {
-                                failures.put(id, String.valueOf(e.getMessage()));
-                            }
-                            return id;
-                        });
+        for (var reply : peers.askAll(asked, ReadinessRequests.QUESTION, question)) {
+            try {
+                answers.put(reply.node(), reply.await());
+            } catch (RequestFailure e) {
+                failures.put(reply.node(), e.explanation());
+            }
+        }
     }
 }

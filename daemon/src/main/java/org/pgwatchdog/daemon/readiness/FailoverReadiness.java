@@ -1,6 +1,5 @@
 package org.pgwatchdog.daemon.readiness;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +20,7 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.daemon.failover.ManagedReplication;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
+import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.replication.EvidenceSource;
@@ -41,7 +41,7 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
 
     private final Supplier<CompletableFuture<ClusterSnapshot>> snapshot;
     private final Optional<ManagedReplication> replication;
-    private final ReadinessOrders orders;
+    private final PeerRequests peers;
     private final NoticeLog notices;
     private final NodeId local;
     private final HostInspection host;
@@ -64,11 +64,11 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
             Supplier<CompletableFuture<ClusterSnapshot>> snapshot,
             NodeCondition condition,
             Optional<ManagedReplication> replication,
-            ReadinessOrders orders,
+            PeerRequests peers,
             NoticeLog notices) {
         this.snapshot = snapshot;
         this.replication = replication;
-        this.orders = orders;
+        this.peers = peers;
         this.notices = notices;
         this.local = settings.get().cluster().localId();
         this.host =
@@ -78,11 +78,11 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
                         condition,
                         replication.map(ManagedReplication::servers).orElse(List.of()),
                         this::announce);
+        ReadinessRequests.register(peers, this::answer);
     }
 
-    /// Begins to answer and to watch. Returns at once.
+    /// Begins to watch. Returns at once.
     public void start() {
-        orders.answerQuestionsBy(this::answer);
         replication.ifPresent(managed -> {
             managed.useEvidence(this);
             watch.start();
@@ -158,7 +158,7 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
         if (scope == null) {
             return Evidence.NONE;
         }
-        EvidenceRound round = new EvidenceRound(scope, this::ask, served);
+        EvidenceRound round = new EvidenceRound(scope, peers, served);
         String basis = round.findBasis();
         Collected before = collected;
         if (before != null && !before.basis().equals(basis)) {
@@ -169,12 +169,6 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
         served = round.served();
         collected = new Collected(scope, basis, evidence);
         return evidence;
-    }
-
-    private HostAnswer ask(NodeId node, HostQuestion question) throws IOException {
-        return node.equals(local)
-                ? answer(question).orElseThrow(() -> new IOException("it has not answered in time"))
-                : orders.ask(node, question);
     }
 
     /// A disk that hangs must not use up the requests that a peer may have open, because a failover needs them too.
@@ -207,12 +201,14 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
         noteChange();
         HostQuestion notice =
                 new HostQuestion(HostQuestion.Kind.CHANGED, ClusterView.OUT_OF_TOUCH, "");
-        for (NodeSnapshot peer :
-                CoreAnswers.await(snapshot.get()).map(ClusterSnapshot::nodes).orElse(List.of())) {
-            if (peer.kind() == NodeSnapshot.Kind.PGWATCHDOG && !peer.id().equals(local)) {
-                var _ = orders.post(peer.id(), notice);
-            }
-        }
+        List<NodeId> others =
+                CoreAnswers.await(snapshot.get()).stream()
+                        .flatMap(cluster -> cluster.nodes().stream())
+                        .filter(peer -> peer.kind() == NodeSnapshot.Kind.PGWATCHDOG)
+                        .map(NodeSnapshot::id)
+                        .filter(id -> !id.equals(local))
+                        .toList();
+        var _ = peers.askAll(others, ReadinessRequests.QUESTION, notice);
     }
 
     @Override

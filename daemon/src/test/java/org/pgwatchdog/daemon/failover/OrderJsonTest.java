@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pgwatchdog.daemon.peer.ScriptedChannel;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.rules.Details;
@@ -99,5 +102,27 @@ class OrderJsonTest {
         assertThatThrownBy(() -> OrderJson.order(JsonParser.parseString(text)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("this version knows no such order");
+    }
+
+    @Test
+    void orderIsSentWithoutAPrefixAndNeedsNoTls() throws IOException {
+        var channel = new ScriptedChannel();
+        channel.allowPlaintext();
+        channel.replyWith(_ -> REPLY);
+
+        Reply reply =
+                channel.connect()
+                        .ask(
+                                ScriptedChannel.PEER,
+                                OrderJson.REQUEST,
+                                Order.of(Order.Kind.FOLLOW, 1, 2));
+
+        assertThat(reply).isEqualTo(OrderJson.reply(JsonParser.parseString(REPLY)));
+        String text =
+                """
+                {"kind":"FOLLOW","backend":1,"other":2,"slot":"","forced":false}\
+                """;
+        assertThat(channel.sent())
+                .containsExactly(new ScriptedChannel.Sent(text, Duration.ofSeconds(10)));
     }
 }

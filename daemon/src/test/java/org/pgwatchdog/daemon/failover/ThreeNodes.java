@@ -43,5 +43,13 @@ record ThreeNodes(int local, Map<Integer, Function<Order, Reply>> running) imple
     }
 
     @Override
+    public List<Reply> askOthers(Order order) {
+        return nodes().stream()
+                .filter(id -> !isLocal(id))
+                .flatMap(id -> ask(id, order).stream())
+                .toList();
+    }
+
+    @Override
     public void tell(boolean warning, String text) {}
 }

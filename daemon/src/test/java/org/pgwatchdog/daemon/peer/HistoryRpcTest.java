@@ -43,16 +43,16 @@ final class HistoryRpcTest extends MeshFixture {
         Side one = side(1, "key");
         introduce(zero, one);
         Duration limit = Duration.ofSeconds(30);
-        assertThat(answer(zero.mesh.order(ONE, new byte[1], limit)))
+        assertThat(answer(zero.mesh.request(ONE, new byte[1], limit)))
                 .as("from a node that keeps no database")
                 .isEmpty();
         CompletableFuture<byte[]> slow = new CompletableFuture<>();
         one.mesh.answerBy(
                 (peer, order) -> order.length == 0 ? slow.join() : ("for " + peer).getBytes(UTF_8));
 
-        CompletableFuture<byte[]> first = zero.mesh.order(ONE, new byte[0], limit);
+        CompletableFuture<byte[]> first = zero.mesh.request(ONE, new byte[0], limit);
 
-        assertThat(new String(answer(zero.mesh.order(ONE, new byte[1], limit)), UTF_8))
+        assertThat(new String(answer(zero.mesh.request(ONE, new byte[1], limit)), UTF_8))
                 .isEqualTo("for 0");
         slow.complete(new byte[2]);
         assertThat(answer(first)).hasSize(2);

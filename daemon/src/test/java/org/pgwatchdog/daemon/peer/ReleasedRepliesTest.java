@@ -106,7 +106,7 @@ final class ReleasedRepliesTest extends MeshFixture {
     }
 
     private static String reply(Side peer, String request) throws Exception {
-        return new String(peer.mesh.order(ZERO, request.getBytes(UTF_8), LIMIT).get(), UTF_8);
+        return new String(peer.mesh.request(ZERO, request.getBytes(UTF_8), LIMIT).get(), UTF_8);
     }
 
     /// Starts a daemon as node 0, and connects node 1 to it.

@@ -12,7 +12,8 @@ import java.util.function.Function;
 import org.pgwatchdog.core.model.NodeId;
 
 /// A channel to a peer whose replies a test supplies. It records each request with its timeout.
-public final class ScriptedChannel implements PeerOrders {
+public final class ScriptedChannel implements RequestChannel {
+    public static final NodeId LOCAL = NodeId.of(0);
     public static final NodeId PEER = NodeId.of(1);
 
     private final List<Sent> sent = new CopyOnWriteArrayList<>();
@@ -21,6 +22,13 @@ public final class ScriptedChannel implements PeerOrders {
     private boolean secure = true;
 
     public record Sent(String text, Duration timeout) {}
+
+    /// Creates and starts the requests of the local node on this channel.
+    public PeerRequests connect() {
+        var peers = new PeerRequests(LOCAL, () -> this);
+        peers.start();
+        return peers;
+    }
 
     public void replyWith(Function<String, String> texts) {
         replies = texts.andThen(CompletableFuture::completedFuture);
@@ -44,7 +52,7 @@ public final class ScriptedChannel implements PeerOrders {
     }
 
     @Override
-    public CompletableFuture<byte[]> order(NodeId peer, byte[] request, Duration timeout) {
+    public CompletableFuture<byte[]> request(NodeId peer, byte[] request, Duration timeout) {
         String text = new String(request, UTF_8);
         sent.add(new Sent(text, timeout));
         return replies.apply(text).thenApply(reply -> reply.getBytes(UTF_8));

@@ -29,7 +29,7 @@ class TlsPeerTest extends MeshFixture {
         introduce(zero, one);
         byte[] order = "drop the slot".getBytes(StandardCharsets.US_ASCII);
         one.mesh.answerBy((_, received) -> received);
-        assertThat(zero.mesh.order(ONE, order, LIMIT).get()).isEqualTo(order);
+        assertThat(zero.mesh.request(ONE, order, LIMIT).get()).isEqualTo(order);
         assertThat(recorded.toString(StandardCharsets.ISO_8859_1))
                 .doesNotContain("drop the slot", "WdPort", "authkey");
         one.events.clear();

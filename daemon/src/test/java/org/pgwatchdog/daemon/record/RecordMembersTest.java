@@ -76,7 +76,7 @@ final class RecordMembersTest {
                                 .formatted(directory));
         var loaded =
                 (SettingsResult.Loaded) WatchdogSettings.load(List.of(file), OptionalInt.of(0));
-        try (var members = new RecordMembers(loaded.settings(), channel)) {
+        try (var members = new RecordMembers(loaded.settings(), channel.connect())) {
             return members.all(_ -> true)
                     .getLast()
                     .exchange(RecordCopy.parse(FORMAT_2).orElseThrow())

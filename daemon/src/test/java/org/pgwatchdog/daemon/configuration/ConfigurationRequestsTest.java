@@ -1,13 +1,10 @@
 package org.pgwatchdog.daemon.configuration;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.pgwatchdog.daemon.peer.ScriptedChannel.PEER;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,7 +14,7 @@ import org.pgwatchdog.replication.ConfigurationChange;
 import org.pgwatchdog.replication.ConfigurationChange.Outcome;
 
 /// Nodes of earlier releases depend on the texts in this test.
-final class ConfigurationOrdersTest {
+final class ConfigurationRequestsTest {
     private static final ConfigurationChange CHANGE =
             ConfigurationChange.of(ConfigurationChange.Kind.SET, "search_path", "'a'");
     private static final String CHANGE_TEXT =
@@ -26,16 +23,12 @@ final class ConfigurationOrdersTest {
             """;
 
     private final ScriptedChannel channel = new ScriptedChannel();
-    private final ConfigurationOrders orders = new ConfigurationOrders(channel);
-
-    @BeforeEach
-    void answer() {
-        orders.answerBy((_, request) -> request);
-    }
+    private final ConfigurationRequests requests =
+            new ConfigurationRequests(channel.connect(), List.of());
 
     @ParameterizedTest
     @CsvSource({"check, false", "apply, true"})
-    void changeCanBeFetchedOnlyDuringItsRequest(String step, boolean apply) throws IOException {
+    void changeCanBeFetchedOnlyDuringItsRequest(String step, boolean apply) {
         channel.replyWith(request -> {
             assertThat(channel.receive(request.replace(step, "fetch"))).isEqualTo(CHANGE_TEXT);
             return """
@@ -70,14 +63,16 @@ final class ConfigurationOrdersTest {
             assertThat(channel.receive(request.replace("apply", "fetch"))).isEmpty();
             return "";
         });
-        assertThatThrownBy(() -> run(true)).hasMessageContaining("has peer_tls = 'optional'");
+        assertThat(run(true).getFirst().details().getFirst()).contains("has peer_tls = 'optional'");
 
-        assertThatThrownBy(() -> run(true)).hasMessageContaining("node 1 may connect without TLS");
+        assertThat(run(true).getFirst().details().getFirst())
+                .contains("node 1 may connect without TLS");
         assertThat(channel.receive("configuration apply 17")).isEmpty();
         assertThat(channel.sent()).hasSize(1);
     }
 
-    private List<Outcome> run(boolean apply) throws IOException {
-        return orders.runOn(PEER, CHANGE, apply);
+    private List<Outcome> run(boolean apply) {
+        return requests.run(
+                List.of(PEER), CHANGE, apply, (_, reason) -> List.of(Outcome.skipped(1, reason)));
     }
 }

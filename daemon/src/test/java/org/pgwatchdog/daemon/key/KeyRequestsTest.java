@@ -9,11 +9,12 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pgwatchdog.daemon.peer.RequestFailure;
 import org.pgwatchdog.daemon.peer.ScriptedChannel;
 import org.pgwatchdog.daemon.peer.ScriptedChannel.Sent;
 
 /// Nodes of earlier releases depend on the texts in this test.
-final class KeyOrdersTest {
+final class KeyRequestsTest {
     private final ScriptedChannel channel = new ScriptedChannel();
 
     @Test
@@ -44,8 +45,9 @@ final class KeyOrdersTest {
         channel.replyWith(_ -> reply);
 
         assertThatThrownBy(this::send)
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining(message);
+                .isInstanceOfSatisfying(
+                        RequestFailure.class,
+                        failure -> assertThat(failure.explanation()).contains(message));
     }
 
     @Test
@@ -57,6 +59,7 @@ final class KeyOrdersTest {
     }
 
     private KeyState send() throws IOException {
-        return new KeyOrders(() -> channel, null).send(PEER, KeyStep.ACCEPT, "n=ü");
+        return channel.connect()
+                .ask(PEER, KeyRequests.STEP, new KeyRequests.Step(KeyStep.ACCEPT, "n=ü"));
     }
 }

@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.daemon.peer.PeerRequests;
+import org.pgwatchdog.daemon.peer.RequestFailure;
 import org.pgwatchdog.daemon.peer.ScriptedChannel;
 import org.pgwatchdog.daemon.peer.ScriptedChannel.Sent;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -19,7 +21,7 @@ import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.replication.rules.HostFinding.Step;
 
 /// Nodes of earlier releases depend on the texts in this test.
-final class ReadinessOrdersTest {
+final class ReadinessRequestsTest {
     private static final HostQuestion QUESTION =
             new HostQuestion(
                     HostQuestion.Kind.RESULTS, new ClusterView(true, false, 0, Set.of(0)), "basis");
@@ -37,13 +39,12 @@ final class ReadinessOrdersTest {
                     new ClientAccess(true, List.of(), Map.of("app", "12ab")));
 
     private final ScriptedChannel channel = new ScriptedChannel();
-    private final ReadinessOrders orders = new ReadinessOrders(channel);
+    private final PeerRequests peers = channel.connect();
 
     @BeforeEach
     void answer() {
-        orders.answerBy((_, order) -> order);
-        orders.answerQuestionsBy(
-                question -> Optional.of(ANSWER).filter(_ -> question.equals(QUESTION)));
+        ReadinessRequests.register(
+                peers, question -> Optional.of(ANSWER).filter(_ -> question.equals(QUESTION)));
         channel.replyWith(channel::receive);
     }
 
@@ -79,10 +80,15 @@ final class ReadinessOrdersTest {
     void thePrefixAloneMeansThatTheChecksAreLate() {
         channel.replyWith(_ -> "readiness ");
 
-        assertThatThrownBy(this::ask).hasMessage("it has not answered in time");
+        assertThatThrownBy(this::ask)
+                .isInstanceOfSatisfying(
+                        RequestFailure.class,
+                        failure ->
+                                assertThat(failure.explanation())
+                                        .isEqualTo("it has not answered in time"));
     }
 
     private HostAnswer ask() throws IOException {
-        return orders.ask(PEER, QUESTION);
+        return peers.ask(PEER, ReadinessRequests.QUESTION, QUESTION);
     }
 }

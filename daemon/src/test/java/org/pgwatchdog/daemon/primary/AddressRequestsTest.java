@@ -14,9 +14,9 @@ import org.pgwatchdog.daemon.peer.ScriptedChannel;
 import org.pgwatchdog.daemon.peer.ScriptedChannel.Sent;
 
 /// Nodes of earlier releases depend on the texts in this test.
-final class AddressOrdersTest {
+final class AddressRequestsTest {
     private final ScriptedChannel channel = new ScriptedChannel();
-    private final AddressOrders orders = new AddressOrders(channel);
+    private final AddressRequests requests = new AddressRequests(channel.connect());
 
     @ParameterizedTest
     @CsvSource(
@@ -55,6 +55,6 @@ final class AddressOrdersTest {
     }
 
     private NodeAnswer ask(boolean claim) {
-        return orders.ask(List.of(PEER), claim).join().getFirst();
+        return requests.ask(List.of(PEER), claim).get().getFirst();
     }
 }
