@@ -85,9 +85,8 @@ final class BlockedPort {
                 || (answers.isEmpty() && others.stream().noneMatch(view.get()::isAttached))) {
             return false;
         }
-        Map<Integer, CompletableFuture<Reply>> coming = new TreeMap<>();
-        others.forEach(
-                id -> coming.put(id, databases.post(Order.of(Order.Kind.TRY_PORT, id, primary))));
+        Map<Integer, CompletableFuture<Reply>> coming =
+                databases.postAll(Order.Kind.TRY_PORT, others, primary);
         TimeLimit usual = new TimeLimit(ANSWER);
         boolean _ =
                 Waits.until(

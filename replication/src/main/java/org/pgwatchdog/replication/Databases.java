@@ -375,6 +375,27 @@ final class Databases implements AutoCloseable {
         return CompletableFuture.supplyAsync(() -> send(order), task -> Task.run("order", task));
     }
 
+    /// Sends an order of this kind to all of these backends at the same time, without waiting for the replies.
+    ///
+    /// @param other see [Order#other]
+    Map<Integer, CompletableFuture<Reply>> postAll(
+            Order.Kind kind, Collection<Integer> backends, int other) {
+        Map<Integer, CompletableFuture<Reply>> replies = new TreeMap<>();
+        backends.forEach(id -> replies.put(id, post(Order.of(kind, id, other))));
+        return replies;
+    }
+
+    /// Waits for the results of [#postAll]. A backend that has not answered within the limit has a failed reply.
+    static SortedMap<Integer, Reply> awaitAll(
+            Map<Integer, CompletableFuture<Reply>> pending, Duration limit) {
+        pending.replaceAll((id, reply) ->
+                reply.completeOnTimeout(
+                        Reply.failed(id, "no answer"), limit.toMillis(), TimeUnit.MILLISECONDS));
+        SortedMap<Integer, Reply> replies = new TreeMap<>();
+        pending.forEach((id, reply) -> replies.put(id, reply.join()));
+        return replies;
+    }
+
     CompletableFuture<Reply> postLook(int backend) {
         return post(Order.of(Order.Kind.LOOK, backend));
     }
@@ -388,18 +409,15 @@ final class Databases implements AutoCloseable {
     ///
     /// @param grace how much longer than for the others it waits for those
     SortedMap<Integer, Report> lookAtAll(IntPredicate doubtful, Duration grace) {
-        Map<Integer, CompletableFuture<Reply>> replies = new TreeMap<>();
-        direct.keySet().forEach(id -> replies.put(id, postLook(id)));
+        Map<Integer, CompletableFuture<Reply>> replies =
+                postAll(Order.Kind.LOOK, direct.keySet(), -1);
         replies.forEach((id, reply) -> {
             if (!doubtful.test(id)) {
                 reply.join();
             }
         });
-        replies.replaceAll((id, reply) ->
-                reply.completeOnTimeout(
-                        Reply.failed(id, "no answer"), grace.toMillis(), TimeUnit.MILLISECONDS));
         SortedMap<Integer, Report> reports = new TreeMap<>();
-        replies.forEach((id, reply) -> reports.put(id, reply.join().report()));
+        awaitAll(replies, grace).forEach((id, reply) -> reports.put(id, reply.report()));
         return reports;
     }
 

@@ -4,8 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.time.Task;
@@ -89,7 +87,7 @@ public final class SlowServers {
         if (objection.isEmpty()) {
             Task<Boolean> commits =
                     Task.start("review", () -> mayOverrule && !confirmingStandbys().isEmpty());
-            List<Reply> others = askOthers(primary);
+            List<Reply> others = tryPortFromOthers(primary);
             objection = whyNoSuccessor(others);
             if (objection.isEmpty() && isReachedByMost(others) && commits.join()) {
                 objection =
@@ -111,19 +109,10 @@ public final class SlowServers {
         return !overruling.spent();
     }
 
-    private List<Reply> askOthers(int primary) {
-        return plan.backends().stream()
-                .filter(id -> id != primary)
-                .map(id ->
-                        databases
-                                .post(Order.of(Order.Kind.TRY_PORT, id, primary))
-                                .completeOnTimeout(
-                                        Reply.failed(id, "no answer"),
-                                        Order.Kind.TRY_PORT.limit().toMillis(),
-                                        TimeUnit.MILLISECONDS))
-                .toList()
-                .stream()
-                .map(CompletableFuture::join)
+    private List<Reply> tryPortFromOthers(int primary) {
+        List<Integer> others = plan.backends().stream().filter(id -> id != primary).toList();
+        var pending = databases.postAll(Order.Kind.TRY_PORT, others, primary);
+        return Databases.awaitAll(pending, Order.Kind.TRY_PORT.limit()).values().stream()
                 .filter(Reply::succeeded)
                 .toList();
     }
