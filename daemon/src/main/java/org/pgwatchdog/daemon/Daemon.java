@@ -2,11 +2,8 @@ package org.pgwatchdog.daemon;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,18 +26,12 @@ import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.bridge.BridgedPool;
 import org.pgwatchdog.daemon.bridge.DatabaseDriver;
-import org.pgwatchdog.daemon.configuration.ConfigurationRequests;
-import org.pgwatchdog.daemon.configuration.ConfigurationRollout;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.control.ControlServer;
 import org.pgwatchdog.daemon.control.ControlSocketPath;
 import org.pgwatchdog.daemon.control.HookNotice;
 import org.pgwatchdog.daemon.explain.ExplanationCache;
-import org.pgwatchdog.daemon.failover.FencedDatabases;
-import org.pgwatchdog.daemon.failover.ManagedReplication;
-import org.pgwatchdog.daemon.failover.OrderJson;
-import org.pgwatchdog.daemon.http.DatabaseCheckPort;
 import org.pgwatchdog.daemon.http.HttpEndpoint;
 import org.pgwatchdog.daemon.http.LeaderPort;
 import org.pgwatchdog.daemon.key.KeyChange;
@@ -50,15 +41,11 @@ import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.loop.ProcessClock;
 import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.daemon.peer.RequestChannel;
-import org.pgwatchdog.daemon.placement.LocalServers;
-import org.pgwatchdog.daemon.primary.AddressRequests;
 import org.pgwatchdog.daemon.reach.ClientProbe;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.reach.Suspects;
-import org.pgwatchdog.daemon.readiness.FailoverReadiness;
 import org.pgwatchdog.daemon.readiness.NodeCondition;
-import org.pgwatchdog.daemon.record.RecordMembers;
 import org.pgwatchdog.daemon.restart.RestartMark;
 import org.pgwatchdog.daemon.restart.RestartNote;
 import org.pgwatchdog.daemon.status.EventHistory;
@@ -70,8 +57,6 @@ import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.daemon.wiring.VipGuards;
 import org.pgwatchdog.daemon.wiring.VipWiring;
-import org.pgwatchdog.database.PrimaryFence;
-import org.pgwatchdog.database.StandbyStart;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.vip.InterfaceCondition;
 import org.pgwatchdog.vip.InterfaceMonitor;
@@ -125,14 +110,10 @@ public final class Daemon {
     private final ConfigReload reload;
     private final LocalKey localKey;
     private final PeerRequests peers;
-    private final ConfigurationRequests configuration;
-    private final RecordMembers records;
     private final NodeBridge bridge;
-    private final FencedDatabases databases;
-    private final Optional<PrimaryAddress> primaryAddress;
+    private final DatabaseServices databases;
     private final InterfaceMonitor interfaces;
     private final Watches watches;
-    private final FailoverReadiness readiness;
     private volatile WatchdogSettings settings;
     private volatile boolean stopWanted;
     private volatile Runnable stopListener = () -> {};
@@ -161,10 +142,7 @@ public final class Daemon {
                         lease,
                         Optional.of(restartNote));
         this.suspects = new Suspects(this::clusterNow, notices, escalation::warmUp);
-        this.localKey = localKeyOf(options);
         this.peers = new PeerRequests(settings.cluster().localId(), this::requestChannel);
-        KeyRequests.register(peers, localKey);
-        this.records = new RecordMembers(settings, peers);
         var commands = new OperatorCommands();
         ControlHandler controlHandler = new ControlHandler(commands);
         this.bridge =
@@ -177,27 +155,11 @@ public final class Daemon {
                                 this::clusterNow,
                                 clock,
                                 notices,
-                                commands,
-                                peers,
-                                records),
+                                commands),
                         controlHandler);
-        this.databases =
-                new FencedDatabases(
-                        serversToFence(settings),
-                        clock,
-                        this::offer,
-                        bridge::serverDied,
-                        this::isMistakenPromotion,
-                        this::mayResume);
-        bridge.onPrimarySilent(databases::primarySilent);
-        bridge.replication().ifPresent(managed -> managed.maintenance().governs(databases));
-        this.configuration =
-                new ConfigurationRequests(
-                        peers,
-                        bridge.replication()
-                                .map(ManagedReplication::configurators)
-                                .orElse(List.of()));
-        this.primaryAddress = primaryAddressOf(new AddressRequests(peers));
+        this.databases = new DatabaseServices(nodeForDatabases(options), bridge);
+        this.localKey = localKeyOf(options);
+        KeyRequests.register(peers, localKey);
         this.stack = stackFor(options, controlHandler);
         this.watches =
                 new Watches(
@@ -207,7 +169,6 @@ public final class Daemon {
                         peerReports,
                         controlHandler::handOver,
                         notices);
-        this.readiness = readinessOf(options);
         this.reports = reportsOf(options);
         this.listeners = listenersOf(controlHandler, lease);
         this.reload = new ConfigReload(options, notices, () -> this.settings, this::take);
@@ -216,18 +177,6 @@ public final class Daemon {
                         settings.vip().monitoredInterfaces(),
                         vip.local() ? vip.address() : Optional.empty(),
                         this::networkChanged);
-    }
-
-    private Optional<PrimaryAddress> primaryAddressOf(AddressRequests peers) throws StartupFailure {
-        Optional<WatchdogSettings> own = settings.forPrimaryAddress();
-        if (own.isEmpty()) {
-            return Optional.empty();
-        }
-        ManagedReplication managed = bridge.replication().orElseThrow();
-        var node =
-                new PrimaryAddress.Node(
-                        () -> this.settings, clock, databases, managed, peers, notices);
-        return Optional.of(new PrimaryAddress(own.get(), node));
     }
 
     private NodeListeners listenersOf(ControlHandler controlHandler, HeldLease lease) {
@@ -248,21 +197,23 @@ public final class Daemon {
                 notices);
     }
 
-    private FailoverReadiness readinessOf(RunOptions options) {
+    /// The watches do not exist yet when this is called.
+    private DatabaseServices.Node nodeForDatabases(RunOptions options) {
         NodeCondition condition =
                 new NodeCondition(
                         () -> !pools.said().orElse(true),
-                        watches.eligibility()::objection,
-                        watches.drift()::readiness,
+                        () -> watches.eligibility().objection(),
+                        () -> watches.drift().readiness(),
                         new DiskReserve(settings.control().stateDirectory())::problem,
                         bridge::quarantined);
-        return new FailoverReadiness(
+        return new DatabaseServices.Node(
                 options,
                 () -> this.settings,
+                clock,
+                this::offer,
                 this::clusterNow,
-                condition,
-                bridge.replication(),
                 peers,
+                condition,
                 notices);
     }
 
@@ -272,37 +223,11 @@ public final class Daemon {
                         options.files(),
                         () -> this.settings,
                         this::reload,
-                        () -> bridge.replication().map(ManagedReplication::password),
+                        databases.rolePassword(),
                         notices));
     }
 
-    private static List<PrimaryFence.Server> serversToFence(WatchdogSettings settings) {
-        StandbyStart.setManaged(
-                settings.control().stateDirectory(), settings.replication().managed());
-        if (!settings.bridge().primaryFencing() || !hasLeases(settings)) {
-            PrimaryFence.forget(settings.control().stateDirectory());
-            return List.of();
-        }
-        List<PrimaryFence.Server> servers = new ArrayList<>();
-        for (PrimaryFence.Server server : LocalServers.of(settings)) {
-            // An empty directory may get its copy later.
-            PrimaryFence.obstacle(server)
-                    .filter(_ ->
-                            !settings.replication().managed()
-                                    || Files.exists(server.dataDirectory().resolve("PG_VERSION")))
-                    .ifPresentOrElse(
-                            why ->
-                                    LOG.error(
-                                            "primary_fencing does not protect backend {} in {}: {}",
-                                            server.backend(),
-                                            server.dataDirectory(),
-                                            why),
-                            () -> servers.add(server));
-        }
-        return servers;
-    }
-
-    private static boolean hasLeases(WatchdogSettings settings) {
+    static boolean hasLeases(WatchdogSettings settings) {
         return settings.peers().protocol() == WatchdogSettings.Protocol.V4
                 && settings.cluster().lease().isPresent();
     }
@@ -315,24 +240,7 @@ public final class Daemon {
     }
 
     private Optional<NodeListeners.Checks> databaseChecks(Endpoint at) {
-        return bridge.replication()
-                .map(managed ->
-                        new DatabaseCheckPort(
-                                loops.operators(),
-                                () -> managed.localRole(databases::isPermittedPrimary),
-                                managed::lagOf))
-                .map(port -> NodeListeners.Checks.of(port, at, notices));
-    }
-
-    /// With `manage_replication`, only pgwatchdog promotes a server.
-    private boolean isMistakenPromotion(int backend) {
-        return bridge.replication()
-                .filter(managed -> !managed.wasToldToPromote(backend))
-                .isPresent();
-    }
-
-    private boolean mayResume(int backend) {
-        return bridge.replication().map(managed -> managed.mayResume(backend)).orElse(true);
+        return databases.checkPort(loops).map(port -> NodeListeners.Checks.of(port, at, notices));
     }
 
     private NodeReports reportsOf(RunOptions options) {
@@ -350,7 +258,7 @@ public final class Daemon {
                         new DatabaseDriver.Secrets(options.keyFile(), options.pcpPassfile())),
                 vip.method(),
                 escalation,
-                primaryAddress);
+                databases);
     }
 
     /// The path of the control socket for these settings.
@@ -388,12 +296,9 @@ public final class Daemon {
         // which could own the virtual IP that is removed here.
         nodeHistory.open();
         restart.clear();
-        if (primaryAddress.isPresent()) {
-            primaryAddress.get().open();
-        }
-        databases.start(settings.control().stateDirectory());
+        databases.open();
         stack.start(takeOnOrRemoveVip());
-        databases.report();
+        databases.fencing().report();
         guards.whyMayLinger(vip).ifPresent(this::sayThatAddressMayLinger);
         offer(new Event.AddressMayOverlap(escalation.mayOverlap()));
         InterfaceReport network = interfaces.start();
@@ -413,10 +318,9 @@ public final class Daemon {
                             LifecheckStatus.STARTED,
                             "the life check runs"));
         }
-        readiness.start();
         peers.start();
         bridge.start();
-        primaryAddress.ifPresent(PrimaryAddress::start);
+        databases.start();
         localKey.start();
         watches.start();
         escalation.standBy();
@@ -444,7 +348,7 @@ public final class Daemon {
 
     /// Waits until the node has joined its cluster, with the limits of [JoinWait].
     void awaitJoin() {
-        new JoinWait(this::clusterNow, databases::lacksPermit).await();
+        new JoinWait(this::clusterNow, databases.fencing()::lacksPermit).await();
     }
 
     /// Waits for the end of the node and returns the process's exit code.
@@ -502,6 +406,7 @@ public final class Daemon {
     ///
     /// @return whether they are gone
     private boolean releaseAddresses() {
+        Optional<PrimaryAddress> primaryAddress = databases.primaryAddress();
         if (primaryAddress.isEmpty()) {
             return escalation.close(FORCED_RELEASE_TIMEOUT);
         }
@@ -528,7 +433,7 @@ public final class Daemon {
             escalation.use(guarded(wiring));
         }
         watches.use(next);
-        primaryAddress.ifPresent(PrimaryAddress::reloaded);
+        databases.primaryAddress().ifPresent(PrimaryAddress::reloaded);
         stack.use(next);
     }
 
@@ -547,7 +452,7 @@ public final class Daemon {
                                 escalation,
                                 bridge.effects(),
                                 bridge.gate(),
-                                databases,
+                                databases.fencing(),
                                 controlHandler,
                                 reason -> end(stopWanted ? 0 : 1, reason)),
                         nodeHistory,
@@ -656,19 +561,16 @@ public final class Daemon {
                     .log("ending: {}", reason);
             stack.loop().end();
             if (stopWanted && !restart.isSet()) {
-                databases.release();
+                databases.fencing().release();
             }
             boolean released = releaseAddresses();
             CloseAll.run(
-                    () -> primaryAddress.ifPresent(PrimaryAddress::close),
-                    readiness::close,
                     watches::close,
                     localKey::close,
                     escalation.vip()::close,
                     stack.lifecheck()::close,
                     interfaces::close,
                     bridge::close,
-                    records::close,
                     databases::close,
                     listeners::close,
                     nodeHistory::close,
@@ -736,9 +638,7 @@ public final class Daemon {
 
         @Override
         public ControlAnswer database(Order order) {
-            return bridge.replication()
-                    .map(managed -> ControlAnswer.of(OrderJson.of(managed.carryOut(order))))
-                    .orElseGet(() -> ControlAnswer.done("manage_replication is off"));
+            return databases.carryOut(order);
         }
 
         @Override
@@ -750,15 +650,7 @@ public final class Daemon {
 
         @Override
         public ControlAnswer configure(ControlRequest.Configure request) {
-            ManagedReplication managed = bridge.replication().orElse(null);
-            if (managed == null) {
-                return ControlAnswer.failed("this command needs manage_replication = on");
-            }
-            return CoreAnswers.await(clusterNow())
-                    .map(now ->
-                            new ConfigurationRollout(settings, now, managed, configuration, notices)
-                                    .run(request))
-                    .orElseGet(() -> ControlAnswer.failed("the node is stopping or overloaded"));
+            return databases.configure(request);
         }
 
         @Override

@@ -17,7 +17,6 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlServer;
 import org.pgwatchdog.daemon.control.HookNotice;
 import org.pgwatchdog.daemon.control.NotifySpool;
-import org.pgwatchdog.daemon.failover.ManagedReplication;
 import org.pgwatchdog.daemon.wiring.LifecheckWiring;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.lifecheck.probe.LocalPgpoolProbe;
@@ -61,11 +60,6 @@ final class NodeBridge implements AutoCloseable {
                 one -> one.serverDied(backend, "PostgreSQL has exited unexpectedly on its host"));
     }
 
-    /// Has a listener called when the primary's host is found silent.
-    void onPrimarySilent(Runnable listener) {
-        pool.ifPresent(one -> one.onPrimarySilent(listener));
-    }
-
     /// The driver for the core's effects on the local pgpool.
     LocalPool effects() {
         return effects;
@@ -91,9 +85,9 @@ final class NodeBridge implements AutoCloseable {
         return pool.map(one -> one.lagBytes(backend)).orElseGet(OptionalLong::empty);
     }
 
-    /// Empty without `manage_replication`.
-    Optional<ManagedReplication> replication() {
-        return pool.flatMap(BridgedPool::replication);
+    /// Empty with `bridge_mode = 'off'`.
+    Optional<BridgedPool> pool() {
+        return pool;
     }
 
     /// Starts the bridge; returns at once.

@@ -17,7 +17,6 @@ import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
-import org.pgwatchdog.daemon.failover.ManagedReplication;
 import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.daemon.reach.ClientProbe;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
@@ -54,7 +53,7 @@ record NodeReports(
         ClientProbe clients,
         String vipMethod,
         EscalationRunner escalation,
-        Optional<PrimaryAddress> primaryAddress) {
+        DatabaseServices databases) {
     /// Reports that may be in progress; one more fails. More than the control socket and HTTP have connections.
     private static final int REPORTS_MAX = 128;
 
@@ -160,10 +159,9 @@ record NodeReports(
                         watches.drift().readiness(),
                         escalation.vip().region());
         Optional<Supplier<PrimaryAddressReport>> address =
-                primaryAddress.map(PrimaryAddress::report);
+                databases.primaryAddress().map(PrimaryAddress::report);
         Supplier<ClientService> service = clients.start(settings.get(), cluster, report);
-        ReplicationStatus replication =
-                bridge.replication().map(ManagedReplication::status).orElse(ReplicationStatus.NONE);
+        ReplicationStatus replication = databases.status();
         return new StatusDocument(
                 VERSION,
                 cluster,

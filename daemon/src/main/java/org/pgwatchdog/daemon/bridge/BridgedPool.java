@@ -41,8 +41,6 @@ import org.pgwatchdog.core.model.PoolRole;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.failover.ManagedReplication;
 import org.pgwatchdog.daemon.failover.SilentHosts;
-import org.pgwatchdog.daemon.peer.PeerRequests;
-import org.pgwatchdog.daemon.record.RecordMembers;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.replication.SlowServers;
 import org.pgwatchdog.wire.pcp.PcpNode;
@@ -60,11 +58,11 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
     private final DatabaseDriver databases;
     private final PoolOrders orders;
     private final Optional<PcpServer> pcpServer;
-    private final Optional<ManagedReplication> replication;
     private final Predicate<Event> core;
     private final boolean looks;
     private final boolean primaryOnly;
     private final SilentHosts silentHosts;
+    private volatile Optional<ManagedReplication> replication = Optional.empty();
     private volatile Runnable primarySilent = () -> {};
 
     /// What the bridge needs from its node.
@@ -79,9 +77,7 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
             Supplier<CompletableFuture<ClusterSnapshot>> snapshot,
             Supplier<MonotonicTime> clock,
             NoticeLog notices,
-            Orders orders,
-            PeerRequests peers,
-            RecordMembers records) {}
+            Orders orders) {}
 
     /// Commands of other nodes for this daemon.
     public interface Orders {
@@ -109,20 +105,6 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
                         new CoreLink(node, ledger, this::withdrawDuringRestart),
                         node.clock(),
                         settings.bridge().pollInterval());
-        this.replication =
-                settings.replication().managed()
-                        ? Optional.of(
-                                new ManagedReplication(
-                                        settings,
-                                        secrets.keyFile(),
-                                        new ManagedReplication.Node(
-                                                node.snapshot(),
-                                                node.peers(),
-                                                node.records(),
-                                                node.notices()),
-                                        bridge,
-                                        clients))
-                        : Optional.empty();
         this.orders = new PoolOrders(parts.pcp(), node.notices(), node.orders());
         this.silentHosts = new SilentHosts(settings, node.snapshot(), this);
         this.pcpServer =
@@ -167,9 +149,20 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
         return replication.orElseThrow().prepare(change);
     }
 
-    /// Empty without `manage_replication`.
-    public Optional<ManagedReplication> replication() {
-        return replication;
+    /// With `manage_replication`, this must be called before [#start]. The caller starts and closes the replication.
+    public void useReplication(ManagedReplication managed) {
+        replication = Optional.of(managed);
+        ledger.onChange(managed::changed);
+    }
+
+    /// Carries out changes of the backend status.
+    public PoolBridge bridge() {
+        return bridge;
+    }
+
+    /// Makes new clients of the local Pgpool-II wait.
+    public ClientHold clients() {
+        return clients;
     }
 
     /// The packet layout for the PCP tools of this host, which are installed with the local pgpool. That of 4.3 if
@@ -191,10 +184,6 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
     public void start() {
         clients.start();
         bridge.start(looks);
-        replication.ifPresent(managed -> {
-            ledger.onChange(managed::changed);
-            managed.start();
-        });
         databases.start(
                 bridge::offer,
                 () -> toolsOf(pool).tellsReasons(),
@@ -352,6 +341,5 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
         databases.close();
         bridge.close();
         clients.close();
-        replication.ifPresent(ManagedReplication::close);
     }
 }

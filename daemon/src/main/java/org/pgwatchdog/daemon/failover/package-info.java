@@ -1,4 +1,4 @@
-/// Connects PostgreSQL failover with a running node.
+/// Connects PostgreSQL failover with a running node. `daemon.DatabaseServices` creates and connects the services.
 ///
 /// - Detection: [SilentHosts] reports backends whose host is lost.
 /// - Fencing: [FencedDatabases] passes the core's permits to the servers of this host.

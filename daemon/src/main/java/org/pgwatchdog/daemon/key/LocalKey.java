@@ -51,7 +51,7 @@ public final class LocalKey implements AutoCloseable {
             List<Path> files,
             Supplier<WatchdogSettings> settings,
             Supplier<ControlAnswer> reload,
-            Supplier<Optional<RolePassword>> password,
+            Optional<RolePassword> password,
             NoticeLog notices) {}
 
     public LocalKey(Node node) {
@@ -60,7 +60,7 @@ public final class LocalKey implements AutoCloseable {
 
     /// Resumes following the primary's password if a change was in progress when the last process ended.
     public void start() {
-        watch.runIf(!auth().accepted().isEmpty() && node.password().get().isPresent());
+        watch.runIf(!auth().accepted().isEmpty() && node.password().isPresent());
     }
 
     /// Blocks, with a limit.
@@ -84,7 +84,7 @@ public final class LocalKey implements AutoCloseable {
             if (!next.equals(now)) {
                 tell(next.stage());
             }
-            Optional<RolePassword> password = node.password().get();
+            Optional<RolePassword> password = node.password();
             if (password.isPresent()) {
                 passwordStep(step, password.get(), key);
             }
@@ -196,7 +196,7 @@ public final class LocalKey implements AutoCloseable {
         }
         try {
             WatchdogSettings.Auth keys = auth();
-            RolePassword password = node.password().get().orElseThrow();
+            RolePassword password = node.password().orElseThrow();
             if (!keys.accepted().isEmpty() && password.isOutdated()) {
                 password.follow(List.of(keys.key().reveal(), keys.accepted().reveal()));
             }

@@ -83,10 +83,7 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
 
     /// Begins to watch. Returns at once.
     public void start() {
-        replication.ifPresent(managed -> {
-            managed.useEvidence(this);
-            watch.start();
-        });
+        watch.runIf(replication.isPresent());
     }
 
     @Override

@@ -1,0 +1,253 @@
+package org.pgwatchdog.daemon;
+
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.core.event.Event;
+import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.core.model.MonotonicTime;
+import org.pgwatchdog.daemon.bridge.BridgedPool;
+import org.pgwatchdog.daemon.configuration.ConfigurationRequests;
+import org.pgwatchdog.daemon.configuration.ConfigurationRollout;
+import org.pgwatchdog.daemon.control.ControlAnswer;
+import org.pgwatchdog.daemon.control.ControlRequest;
+import org.pgwatchdog.daemon.failover.FencedDatabases;
+import org.pgwatchdog.daemon.failover.ManagedReplication;
+import org.pgwatchdog.daemon.failover.OrderJson;
+import org.pgwatchdog.daemon.failover.ReplicationStatus;
+import org.pgwatchdog.daemon.failover.RolePassword;
+import org.pgwatchdog.daemon.http.DatabaseCheckPort;
+import org.pgwatchdog.daemon.loop.CoreAnswers;
+import org.pgwatchdog.daemon.peer.PeerRequests;
+import org.pgwatchdog.daemon.placement.LocalServers;
+import org.pgwatchdog.daemon.primary.AddressRequests;
+import org.pgwatchdog.daemon.readiness.FailoverReadiness;
+import org.pgwatchdog.daemon.readiness.NodeCondition;
+import org.pgwatchdog.daemon.record.RecordMembers;
+import org.pgwatchdog.daemon.status.NoticeLog;
+import org.pgwatchdog.daemon.wiring.RunOptions;
+import org.pgwatchdog.daemon.wiring.StartupFailure;
+import org.pgwatchdog.database.PrimaryFence;
+import org.pgwatchdog.database.StandbyStart;
+import org.pgwatchdog.replication.Order;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Creates, connects, starts and closes the services with which a node manages PostgreSQL. Thread-safe.
+///
+/// [ManagedReplication] and [PrimaryAddress] exist only with `manage_replication`. The other services exist on every node,
+/// because fencing also works with failover scripts, and a witness also stores the cluster record and answers requests.
+final class DatabaseServices implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DatabaseServices.class);
+
+    private final Node node;
+    private final RecordMembers records;
+    private final Optional<ManagedReplication> replication;
+    private final FencedDatabases fencing;
+    private final ConfigurationRequests configuration;
+    private final FailoverReadiness readiness;
+    private final Optional<PrimaryAddress> primaryAddress;
+
+    /// What the services need of their node.
+    ///
+    /// @param settings returns the settings in force
+    /// @param core takes the events for the core
+    /// @param snapshot returns the cluster as the core sees it now
+    record Node(
+            RunOptions options,
+            Supplier<WatchdogSettings> settings,
+            Supplier<MonotonicTime> clock,
+            Consumer<Event> core,
+            Supplier<CompletableFuture<ClusterSnapshot>> snapshot,
+            PeerRequests peers,
+            NodeCondition condition,
+            NoticeLog notices) {}
+
+    /// Starts nothing, and does not use the core yet.
+    DatabaseServices(Node node, NodeBridge bridge) throws StartupFailure {
+        WatchdogSettings settings = node.settings().get();
+        this.node = node;
+        this.records = new RecordMembers(settings, node.peers());
+        this.replication =
+                bridge.pool()
+                        .filter(_ -> settings.replication().managed())
+                        .map(this::replicationOf);
+        this.fencing =
+                new FencedDatabases(
+                        serversToFence(settings),
+                        node.clock(),
+                        node.core(),
+                        bridge::serverDied,
+                        this::isMistakenPromotion,
+                        this::mayResume);
+        this.configuration =
+                new ConfigurationRequests(
+                        node.peers(),
+                        replication.map(ManagedReplication::configurators).orElse(List.of()));
+        this.readiness =
+                new FailoverReadiness(
+                        node.options(),
+                        node.settings(),
+                        node.snapshot(),
+                        node.condition(),
+                        replication,
+                        node.peers(),
+                        node.notices());
+        this.primaryAddress = primaryAddressOf(new AddressRequests(node.peers()));
+        bridge.pool().ifPresent(this::connect);
+    }
+
+    /// Adds the references to services that were created later than their users.
+    private void connect(BridgedPool pool) {
+        pool.onPrimarySilent(fencing::primarySilent);
+        replication.ifPresent(managed -> {
+            pool.useReplication(managed);
+            managed.maintenance().governs(fencing);
+            managed.useEvidence(readiness);
+        });
+    }
+
+    private ManagedReplication replicationOf(BridgedPool pool) {
+        return new ManagedReplication(
+                node.settings().get(),
+                node.options().keyFile(),
+                new ManagedReplication.Node(node.snapshot(), node.peers(), records, node.notices()),
+                pool.bridge(),
+                pool.clients());
+    }
+
+    private Optional<PrimaryAddress> primaryAddressOf(AddressRequests requests)
+            throws StartupFailure {
+        Optional<WatchdogSettings> own = node.settings().get().forPrimaryAddress();
+        if (own.isEmpty()) {
+            return Optional.empty();
+        }
+        var parts =
+                new PrimaryAddress.Node(
+                        node.settings(),
+                        node.clock(),
+                        fencing,
+                        replication.orElseThrow(),
+                        requests,
+                        node.notices());
+        return Optional.of(new PrimaryAddress(own.get(), parts));
+    }
+
+    private static List<PrimaryFence.Server> serversToFence(WatchdogSettings settings) {
+        StandbyStart.setManaged(
+                settings.control().stateDirectory(), settings.replication().managed());
+        if (!settings.bridge().primaryFencing() || !Daemon.hasLeases(settings)) {
+            PrimaryFence.forget(settings.control().stateDirectory());
+            return List.of();
+        }
+        List<PrimaryFence.Server> servers = new ArrayList<>();
+        for (PrimaryFence.Server server : LocalServers.of(settings)) {
+            // An empty directory may get its copy later.
+            PrimaryFence.obstacle(server)
+                    .filter(_ ->
+                            !settings.replication().managed()
+                                    || Files.exists(server.dataDirectory().resolve("PG_VERSION")))
+                    .ifPresentOrElse(
+                            why ->
+                                    LOG.error(
+                                            "primary_fencing does not protect backend {} in {}: {}",
+                                            server.backend(),
+                                            server.dataDirectory(),
+                                            why),
+                            () -> servers.add(server));
+        }
+        return servers;
+    }
+
+    /// With `manage_replication`, only pgwatchdog promotes a server.
+    private boolean isMistakenPromotion(int backend) {
+        return replication.filter(managed -> !managed.wasToldToPromote(backend)).isPresent();
+    }
+
+    private boolean mayResume(int backend) {
+        return replication.map(managed -> managed.mayResume(backend)).orElse(true);
+    }
+
+    /// Removes a primary address that an earlier process has left, and begins to fence. Call it before the core starts.
+    void open() throws StartupFailure {
+        if (primaryAddress.isPresent()) {
+            primaryAddress.get().open();
+        }
+        fencing.start(node.settings().get().control().stateDirectory());
+    }
+
+    /// Starts the other services, and returns at once. Call it when the bridge runs and this node answers its peers.
+    void start() {
+        replication.ifPresent(ManagedReplication::start);
+        readiness.start();
+        primaryAddress.ifPresent(PrimaryAddress::start);
+    }
+
+    FencedDatabases fencing() {
+        return fencing;
+    }
+
+    /// Empty without `primary_ip`.
+    Optional<PrimaryAddress> primaryAddress() {
+        return primaryAddress;
+    }
+
+    /// Empty without `manage_replication`.
+    Optional<RolePassword> rolePassword() {
+        return replication.map(ManagedReplication::password);
+    }
+
+    /// Creates the health checks for load balancers; empty without `manage_replication`.
+    Optional<DatabaseCheckPort> checkPort(EventLoops loops) {
+        return replication.map(managed ->
+                new DatabaseCheckPort(
+                        loops.operators(),
+                        () -> managed.localRole(fencing::isPermittedPrimary),
+                        managed::lagOf));
+    }
+
+    /// See [ManagedReplication#status].
+    ReplicationStatus status() {
+        return replication.map(ManagedReplication::status).orElse(ReplicationStatus.NONE);
+    }
+
+    /// Carries out an operator's order. Blocks.
+    ControlAnswer carryOut(Order order) {
+        return replication
+                .map(managed -> ControlAnswer.of(OrderJson.of(managed.carryOut(order))))
+                .orElseGet(() -> ControlAnswer.done("manage_replication is off"));
+    }
+
+    /// Changes the configuration of all servers. Blocks.
+    ControlAnswer configure(ControlRequest.Configure request) {
+        if (replication.isEmpty()) {
+            return ControlAnswer.failed("this command needs manage_replication = on");
+        }
+        return CoreAnswers.await(node.snapshot().get())
+                .map(now ->
+                        new ConfigurationRollout(
+                                node.settings().get(),
+                                now,
+                                replication.get(),
+                                configuration,
+                                node.notices()))
+                .map(rollout -> rollout.run(request))
+                .orElseGet(() -> ControlAnswer.failed("the node is stopping or overloaded"));
+    }
+
+    /// Call it after the primary address is released and the bridge is closed. Fencing ends last.
+    @Override
+    public void close() {
+        CloseAll.run(
+                () -> primaryAddress.ifPresent(PrimaryAddress::close),
+                readiness::close,
+                () -> replication.ifPresent(ManagedReplication::close),
+                records::close,
+                fencing::close);
+    }
+}
