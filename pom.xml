@@ -422,7 +422,7 @@
                   <exclude>**/replication/CommitSettingsTest.java</exclude>
                   <exclude>**/replication/FailoverPriorityTest.java</exclude>
                   <exclude>**/replication/FailoverTest.java</exclude>
-                  <exclude>**/replication/LeavingTest.java</exclude>
+                  <exclude>**/replication/HostDrainTest.java</exclude>
                   <exclude>**/replication/LossLimitTest.java</exclude>
                   <exclude>**/replication/PrerequisitesTest.java</exclude>
                   <exclude>**/replication/PrimaryComparisonTest.java</exclude>

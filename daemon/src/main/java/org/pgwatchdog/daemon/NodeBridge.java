@@ -94,7 +94,7 @@ final class NodeBridge implements AutoCloseable {
     void start() {
         pool.ifPresent(BridgedPool::start);
         spool.ifPresent(NotifySpool::start);
-        pool.ifPresent(one -> one.silentHosts().start());
+        pool.ifPresent(one -> one.hostFailures().start());
     }
 
     /// Completes when the bridge's thread responds; at once if the bridge is off.
@@ -129,7 +129,7 @@ final class NodeBridge implements AutoCloseable {
 
     @Override
     public void close() {
-        pool.ifPresent(one -> one.silentHosts().close());
+        pool.ifPresent(one -> one.hostFailures().close());
         spool.ifPresent(NotifySpool::close);
         tools.ifPresent(RetryingListener::close);
         pool.ifPresent(BridgedPool::close);

@@ -39,7 +39,7 @@ final class Databases implements AutoCloseable {
     private final FailoverLimits limits;
     private final Cluster cluster;
     private final Map<Integer, Database> direct = new TreeMap<>();
-    private final Map<Integer, Keeper> keepers = new TreeMap<>();
+    private final Map<Integer, StandbySupervisor> supervisors = new TreeMap<>();
     private final Map<Integer, SynchronousKeeper> synchronousKeepers = new TreeMap<>();
     private final Map<Integer, CommitProbe> commitProbes = new TreeMap<>();
     private final RepeatedFailovers repeatedFailovers;
@@ -78,9 +78,9 @@ final class Databases implements AutoCloseable {
                             new SynchronousKeeper(
                                     database, server, this, cluster, limits, plan.names()))
                     .ifPresent(keeper -> synchronousKeepers.put(id, keeper));
-            keepers.put(
+            supervisors.put(
                     id,
-                    new Keeper(
+                    new StandbySupervisor(
                             plan,
                             limits,
                             database,
@@ -94,9 +94,9 @@ final class Databases implements AutoCloseable {
 
     /// Begins to keep these of them.
     void keep(IntPredicate backends) {
-        keepers.forEach((id, keeper) -> {
+        supervisors.forEach((id, supervisor) -> {
             if (backends.test(id)) {
-                keeper.start();
+                supervisor.start();
             }
         });
     }
@@ -146,10 +146,10 @@ final class Databases implements AutoCloseable {
         }
     }
 
-    /// Has the keepers look now.
+    /// Has the supervisors look now.
     void hurry() {
         synchronousKeepers.values().forEach(SynchronousKeeper::hurry);
-        keepers.values().forEach(Keeper::hurry);
+        supervisors.values().forEach(StandbySupervisor::hurry);
     }
 
     /// The databases of this host.
@@ -234,7 +234,9 @@ final class Databases implements AutoCloseable {
                                     .collect(Collectors.joining(",")));
             case IS_LEAVING ->
                     Optional.of(
-                            database.isLeaving() || Leaving.isHostShuttingDown() ? "leaving" : "");
+                            database.isLeaving() || HostDrain.isHostShuttingDown()
+                                    ? "leaving"
+                                    : "");
             case COUNT_FAILOVER -> {
                 // A host with several servers receives this order for each of them.
                 if (backend == Collections.min(commitProbes.keySet())) {
@@ -268,8 +270,8 @@ final class Databases implements AutoCloseable {
 
     private Reply carryOutOnThisThread(Order order) {
         Database database = direct.get(order.backend());
-        Keeper keeper = keepers.get(order.backend());
-        if (database == null || keeper == null) {
+        StandbySupervisor supervisor = supervisors.get(order.backend());
+        if (database == null || supervisor == null) {
             return Reply.failed(
                     order.backend(), "backend " + order.backend() + " is not configured");
         }
@@ -281,19 +283,20 @@ final class Databases implements AutoCloseable {
             return Reply.failed(order.backend(), MaintenanceMode.OBSTACLE);
         }
         if (order.kind() == Order.Kind.RESTART && isHere(order.backend())) {
-            return keeper.complete(
-                    new Restarts(this, cluster).here(database, keeper, order.forced()));
+            return supervisor.complete(
+                    new Restarts(this, cluster).here(database, supervisor, order.forced()));
         }
         boolean isOperators =
                 order.kind() == Order.Kind.REJOIN
                         || (order.kind() == Order.Kind.COPY && isHere(order.backend()));
-        if (isOperators && keeper.isResponsible()) {
-            keeper.order(order.kind() == Order.Kind.COPY ? Upkeep.Order.COPY : Upkeep.Order.FOLLOW);
-            return keeper.complete(Reply.of(database.report()));
+        if (isOperators && supervisor.isResponsible()) {
+            supervisor.order(
+                    order.kind() == Order.Kind.COPY ? Upkeep.Order.COPY : Upkeep.Order.FOLLOW);
+            return supervisor.complete(Reply.of(database.report()));
         }
         Reply reply =
                 mayFollow(database, order)
-                        ? database.withProgress(keeper.complete(database.carryOut(order)))
+                        ? database.withProgress(supervisor.complete(database.carryOut(order)))
                         : Reply.failed(
                                 order.backend(),
                                 "backend "
@@ -302,10 +305,10 @@ final class Databases implements AutoCloseable {
                                         + order.other()
                                         + " lacks");
         if (order.kind() == Order.Kind.LOOK) {
-            reply = keeper.withResultOfCopy(reply);
+            reply = supervisor.withResultOfCopy(reply);
         }
         if (order.kind() == Order.Kind.FOLLOW) {
-            keeper.hurry();
+            supervisor.hurry();
         }
         if (order.kind() == Order.Kind.PROMOTE) {
             synchronousKeepers.values().forEach(SynchronousKeeper::hurry);
@@ -436,7 +439,7 @@ final class Databases implements AutoCloseable {
     @Override
     public void close() {
         synchronousKeepers.values().forEach(SynchronousKeeper::close);
-        keepers.values().forEach(Keeper::close);
+        supervisors.values().forEach(StandbySupervisor::close);
         direct.values().forEach(Database::close);
     }
 }

@@ -55,7 +55,7 @@ public final class Replication implements AutoCloseable {
     private final FailoverLimits limits;
     private final Cluster cluster;
     private final Databases databases;
-    private final Leaving leaving;
+    private final HostDrain drain;
     private final SlowServers slowServers;
     private final ReentrantLock replacing = new ReentrantLock();
     private final AtomicBoolean switching = new AtomicBoolean();
@@ -95,7 +95,7 @@ public final class Replication implements AutoCloseable {
         this.cluster = cluster;
         this.limits = limits;
         this.databases = new Databases(plan, limits, servers, cluster);
-        this.leaving = new Leaving(cluster, switching::get);
+        this.drain = new HostDrain(cluster, switching::get);
         this.slowServers = new SlowServers(plan, databases, cluster);
     }
 
@@ -220,7 +220,7 @@ public final class Replication implements AutoCloseable {
     /// Carries out an operator's order, or has the node do so that it is for.
     public Reply carryOut(Order order) {
         if (order.kind() == Order.Kind.LEAVE && order.backend() < 0) {
-            return leaving.request(databases.local(), this::carryOut);
+            return drain.request(databases.local(), this::carryOut);
         }
         if (order.kind() == Order.Kind.LIST_UNLOGGED && order.backend() < 0) {
             int primary = cluster.view().primary();
@@ -271,7 +271,7 @@ public final class Replication implements AutoCloseable {
                 return new Restarts(databases, cluster).ofPrimary(order.backend());
             }
             return order.kind() == Order.Kind.LEAVE
-                    ? leaving.grant(order.backend(), () -> switchOver(-1, false))
+                    ? drain.grant(order.backend(), () -> switchOver(-1, false))
                     : switchOver(order.other(), true);
         } catch (StepFailure e) {
             return Reply.failed(-1, e.trouble());

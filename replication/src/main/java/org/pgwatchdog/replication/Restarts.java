@@ -75,7 +75,7 @@ record Restarts(Databases databases, Cluster cluster) {
     /// Restarts a server of this host.
     ///
     /// @param asPrimary whether the sender expects it to be the primary
-    Reply here(Database database, Keeper keeper, boolean asPrimary) {
+    Reply here(Database database, StandbySupervisor supervisor, boolean asPrimary) {
         int backend = database.member().backend();
         try {
             boolean isPrimary = database.report().is(Report.State.PRIMARY);
@@ -87,7 +87,7 @@ record Restarts(Databases databases, Cluster cluster) {
             } else if (asPrimary) {
                 throw StepFailure.of("backend " + backend + " is no longer the primary");
             } else {
-                restartStandby(database, keeper);
+                restartStandby(database, supervisor);
             }
         } catch (StepFailure e) {
             return Reply.failed(backend, e.trouble());
@@ -112,7 +112,8 @@ record Restarts(Databases databases, Cluster cluster) {
         }
     }
 
-    private void restartStandby(Database database, Keeper keeper) throws StepFailure {
+    private void restartStandby(Database database, StandbySupervisor supervisor)
+            throws StepFailure {
         int backend = database.member().backend();
         long failoverOrders = database.failoverOrders();
         ClusterView view = cluster.view();
@@ -127,7 +128,7 @@ record Restarts(Databases databases, Cluster cluster) {
                     throw StepFailure.of(
                             "backend " + backend + " cannot be detached: " + refusal.get());
                 }
-                boolean _ = Waits.sleep(Leaving.POOLS);
+                boolean _ = Waits.sleep(HostDrain.POOLS);
             }
             database.change(() -> {
                 if (database.failoverOrders() != failoverOrders) {
@@ -139,7 +140,7 @@ record Restarts(Databases databases, Cluster cluster) {
         } finally {
             database.setLeaving(false);
             if (view.isAttached(backend)) {
-                keeper.order(Upkeep.Order.FOLLOW);
+                supervisor.order(Upkeep.Order.FOLLOW);
             }
         }
     }

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps `synchronous_standby_names` of a server on this host. On the primary it takes the steps that [SynchronousSet] names.
-/// It has a thread of its own, because commits can wait for it while the [Keeper] waits for a checkpoint.
+/// It has a thread of its own, because commits can wait for it while the [StandbySupervisor] waits for a checkpoint.
 final class SynchronousKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SynchronousKeeper.class);
 

@@ -39,15 +39,15 @@ import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.PoolRole;
 import org.pgwatchdog.daemon.control.ControlAnswer;
+import org.pgwatchdog.daemon.failover.HostFailureDetector;
 import org.pgwatchdog.daemon.failover.ManagedReplication;
-import org.pgwatchdog.daemon.failover.SilentHosts;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.replication.SlowServers;
 import org.pgwatchdog.wire.pcp.PcpNode;
 
 /// The local pgpool of a node with an active bridge. It passes the core's effects to the bridge. The methods of
 /// [LocalPool] are called on the core's thread and never block.
-public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoCloseable {
+public final class BridgedPool implements LocalPool, HostFailureDetector.Listener, AutoCloseable {
     /// How long clients wait for the successor of a dead primary, instead of being refused.
     private static final Duration FAILOVER_HOLD = Duration.ofSeconds(2);
 
@@ -61,7 +61,7 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
     private final Predicate<Event> core;
     private final boolean looks;
     private final boolean primaryOnly;
-    private final SilentHosts silentHosts;
+    private final HostFailureDetector hostFailures;
     private volatile Optional<ManagedReplication> replication = Optional.empty();
     private volatile Runnable primarySilent = () -> {};
 
@@ -106,7 +106,7 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
                         node.clock(),
                         settings.bridge().pollInterval());
         this.orders = new PoolOrders(parts.pcp(), node.notices(), node.orders());
-        this.silentHosts = new SilentHosts(settings, node.snapshot(), this);
+        this.hostFailures = new HostFailureDetector(settings, node.snapshot(), this);
         this.pcpServer =
                 settings.bridge()
                         .pcpListen()
@@ -261,8 +261,8 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
     }
 
     /// Finds backends whose host is gone. The caller starts and closes it.
-    public SilentHosts silentHosts() {
-        return silentHosts;
+    public HostFailureDetector hostFailures() {
+        return hostFailures;
     }
 
     /// How many bytes of the primary's log a backend has not replayed, from the last replication check.
@@ -321,7 +321,7 @@ public final class BridgedPool implements LocalPool, SilentHosts.Listener, AutoC
     @Override
     public void resubmitQuarantined() {
         // The leader asks all nodes what they know of a backend that may have failed.
-        silentHosts.lookEverywhere();
+        hostFailures.lookEverywhere();
         bridge.offer(new BridgeEvent.ResubmitQuarantined());
     }
 

@@ -108,7 +108,7 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
     }
 
     /// The check logs in to every backend in each round. Its results serve the status, `auto_failback` and the daemon's own PCP
-    /// port. With `manage_replication`, the status has the lag from the keepers' reports, and a PCP client causes a round.
+    /// port. With `manage_replication`, the status has the lag from the nodes' reports, and a PCP client causes a round.
     static boolean needsReplicationCheck(WatchdogSettings settings) {
         return !settings.replication().managed() || settings.bridge().failover().autoFailback();
     }

@@ -70,7 +70,7 @@ public final class FencedDatabases
     private final Object reporting = new Object();
 
     /// Guarded by [#reporting].
-    private Optional<MistakeMarkers> markers = Optional.empty();
+    private Optional<StrayPromotionMarkers> markers = Optional.empty();
 
     private SortedSet<Integer> primaries = new TreeSet<>();
     private SortedMap<Integer, WalPosition> heldBack = new TreeMap<>();
@@ -216,7 +216,7 @@ public final class FencedDatabases
 
     private void restoreMistakes(Path directory) {
         var found =
-                new MistakeMarkers(
+                new StrayPromotionMarkers(
                         directory, servers.stream().map(PrimaryFence.Server::backend).toList());
         synchronized (reporting) {
             markers = Optional.of(found);

@@ -1,6 +1,6 @@
 /// Connects PostgreSQL failover with a running node. `daemon.DatabaseServices` creates and connects the services.
 ///
-/// - Detection: [SilentHosts] reports backends whose host is lost.
+/// - Detection: [HostFailureDetector] reports backends whose host is lost.
 /// - Fencing: [FencedDatabases] passes the core's permits to the servers of this host.
 /// - Promotion and rejoining (`manage_replication`): [ManagedReplication] runs the module `replication`, and [NodeCluster] gives it
 ///   access to the leader's decisions, the peers and the bridge.

@@ -37,10 +37,10 @@ class UnpermittedPrimariesTest {
     void mistakenPromotionIsRememberedAcrossARestartUntilItIsPermitted(@TempDir Path state) {
         UnpermittedPrimaries before = new UnpermittedPrimaries(_ -> true);
         before.promoted(1);
-        new MistakeMarkers(state, List.of(1)).store(before.mistaken());
+        new StrayPromotionMarkers(state, List.of(1)).store(before.mistaken());
 
         UnpermittedPrimaries after = new UnpermittedPrimaries(_ -> true);
-        MistakeMarkers markers = new MistakeMarkers(state, List.of(1));
+        StrayPromotionMarkers markers = new StrayPromotionMarkers(state, List.of(1));
         after.restore(markers.stored());
         assertThat(after.timelineOfRunning(1, data)).isEqualTo(2);
 

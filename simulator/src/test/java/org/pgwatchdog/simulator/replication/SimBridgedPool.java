@@ -34,7 +34,7 @@ final class SimBridgedPool {
     private final SimPgpool pool;
     private final BridgeEngine engine;
     private final SimQuestions questions;
-    private final SimSilentHosts silentHosts;
+    private final SimHostFailureDetector hostFailures;
     private final Map<Long, Consumer<Boolean>> callers = new TreeMap<>();
     private long lastCaller;
     private long wakeAt = Long.MAX_VALUE;
@@ -56,7 +56,7 @@ final class SimBridgedPool {
                         ? BridgeEngine.withPrimaryOnly(settings, pool.storedAsDetached)
                         : BridgeEngine.withManagedReplication(settings);
         this.questions = new SimQuestions(world, daemon);
-        this.silentHosts = new SimSilentHosts(world, daemon, core, this);
+        this.hostFailures = new SimHostFailureDetector(world, daemon, core, this);
         for (SimPostgres database : world.databases) {
             daemon.after(
                     world.chance.below(1000),
@@ -103,7 +103,7 @@ final class SimBridgedPool {
     }
 
     void resubmitQuarantined() {
-        daemon.after(0, silentHosts::lookEverywhere);
+        daemon.after(0, hostFailures::lookEverywhere);
         offer(new BridgeEvent.ResubmitQuarantined());
     }
 

@@ -14,7 +14,7 @@ import org.pgwatchdog.replication.rules.Report.State;
 /// One life of a daemon. It sends orders and carries them out, as `Databases` and `Database` do; they take time or get lost.
 final class SimDaemon {
     final SimHost host;
-    final Optional<SimKeeper> keeper;
+    final Optional<SimStandbySupervisor> keeper;
     final SimLeader leader;
     final SimRecord record;
 
@@ -49,7 +49,7 @@ final class SimDaemon {
         this.recordAtStart = host.copy.record();
         this.keeper =
                 host.id < world.plan.size()
-                        ? Optional.of(new SimKeeper(world, this))
+                        ? Optional.of(new SimStandbySupervisor(world, this))
                         : Optional.empty();
         this.leader = new SimLeader(world, this);
         this.record = new SimRecord(world, this);
@@ -60,7 +60,7 @@ final class SimDaemon {
 
     /// Has the keepers look now, because the backend status has changed.
     void hurry() {
-        keeper.ifPresent(SimKeeper::hurry);
+        keeper.ifPresent(SimStandbySupervisor::hurry);
         synchronous.ifPresent(SimSynchronousKeeper::hurry);
     }
 

@@ -238,7 +238,9 @@ final class SimWatchdogs implements Watchdogs {
             Runnable hear =
                     () -> {
                         host.heard = new ClusterView(true, false, primary, attached);
-                        host.daemon.flatMap(daemon -> daemon.keeper).ifPresent(SimKeeper::hurry);
+                        host.daemon
+                                .flatMap(daemon -> daemon.keeper)
+                                .ifPresent(SimStandbySupervisor::hurry);
                     };
             if (host.daemon.equals(leader)) {
                 hear.run();

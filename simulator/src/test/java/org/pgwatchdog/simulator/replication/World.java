@@ -112,7 +112,7 @@ final class World {
             if (host.daemon.isEmpty() || !host.isReachable()) {
                 host.absentAt = now();
             }
-            host.daemon.flatMap(daemon -> daemon.keeper).ifPresent(SimKeeper::tick);
+            host.daemon.flatMap(daemon -> daemon.keeper).ifPresent(SimStandbySupervisor::tick);
         }
         for (SimPostgres database : databases) {
             database.tick();

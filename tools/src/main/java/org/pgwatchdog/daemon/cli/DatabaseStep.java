@@ -12,7 +12,7 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.failover.OrderJson;
-import org.pgwatchdog.daemon.failover.WithoutDaemon;
+import org.pgwatchdog.daemon.failover.StandaloneReplication;
 import org.pgwatchdog.daemon.wiring.UserFiles;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
@@ -59,8 +59,8 @@ abstract class DatabaseStep extends DaemonCommand {
             return finish(byDaemon.get(), this::ofDaemon);
         }
         PrintWriter out = commandLine().getOut();
-        try (WithoutDaemon here =
-                new WithoutDaemon(
+        try (StandaloneReplication here =
+                new StandaloneReplication(
                         daemon.settings(),
                         UserFiles.keyFile(),
                         line -> out.format("%s%n", line).flush())) {

@@ -15,7 +15,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 
 /// Real servers whose hosts are about to shut down.
 @Execution(ExecutionMode.CONCURRENT)
-class LeavingTest {
+class HostDrainTest {
     private static final Order LEAVE = Order.of(Order.Kind.LEAVE, -1);
 
     @Test

@@ -8,8 +8,8 @@ import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.core.model.WatchdogState;
 import org.pgwatchdog.simulator.CoreCluster;
 
-/// Probes the hosts whose watchdog is silent, as `SilentHosts` does, but with a fixed period. Times are milliseconds.
-final class SimSilentHosts {
+/// Probes the hosts whose watchdog is silent, as `HostFailureDetector` does, but with a fixed period. Times are milliseconds.
+final class SimHostFailureDetector {
     private static final long PERIOD = 1000;
     private static final long ANSWER_MAX = 1200;
     private static final int SELDOM = 10;
@@ -23,7 +23,8 @@ final class SimSilentHosts {
     private final SimBridgedPool bridge;
     private int looks;
 
-    SimSilentHosts(World world, SimDaemon daemon, CoreCluster.Node core, SimBridgedPool bridge) {
+    SimHostFailureDetector(
+            World world, SimDaemon daemon, CoreCluster.Node core, SimBridgedPool bridge) {
         this.world = world;
         this.daemon = daemon;
         this.core = core;

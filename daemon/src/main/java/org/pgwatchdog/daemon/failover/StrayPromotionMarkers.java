@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /// An empty file in `state_dir` for each server of this host that was promoted by mistake, so that [UnpermittedPrimaries]
 /// still knows it after a restart of the daemon. Not thread-safe.
-final class MistakeMarkers {
-    private static final Logger LOG = LoggerFactory.getLogger(MistakeMarkers.class);
+final class StrayPromotionMarkers {
+    private static final Logger LOG = LoggerFactory.getLogger(StrayPromotionMarkers.class);
     private static final Duration DISK_MAX = Duration.ofSeconds(1);
 
     private final Path directory;
@@ -23,7 +23,7 @@ final class MistakeMarkers {
     private Set<Integer> stored;
 
     /// Reads the markers of these backends.
-    MistakeMarkers(Path directory, List<Integer> backends) {
+    StrayPromotionMarkers(Path directory, List<Integer> backends) {
         this.directory = directory;
         this.backends = List.copyOf(backends);
         this.stored =

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps one database following the primary: a thread that asks [Upkeep] for the next step, and has [StandbyActions] take it.
-final class Keeper implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Keeper.class);
+final class StandbySupervisor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StandbySupervisor.class);
 
     /// Between two looks while nothing changes.
     private static final Duration CALM = Duration.ofSeconds(2);
@@ -69,7 +69,7 @@ final class Keeper implements AutoCloseable {
     private List<Trouble> toldWarnings = List.of();
 
     /// @param responsible whether this node is to keep the database now
-    Keeper(
+    StandbySupervisor(
             ReplicationPlan plan,
             FailoverLimits limits,
             Database database,
@@ -129,7 +129,7 @@ final class Keeper implements AutoCloseable {
         return reply.busy() ? reply : reply.withText(copyNotTaken);
     }
 
-    /// Adds what only the keeper knows.
+    /// Adds what only the supervisor knows.
     Reply complete(Reply reply) {
         boolean stillBusy = busy;
         Trouble found = reply.report().trouble();

@@ -30,7 +30,7 @@ import org.pgwatchdog.core.model.QuorumStatus;
 import org.pgwatchdog.core.model.WatchdogState;
 
 /// Backend N runs on the host of node N, which is 127.0.0.N+1.
-class SilentHostsTest {
+class HostFailureDetectorTest {
     private static final String NODE =
             """
             hostname%1$d = '127.0.0.%2$d'
@@ -41,14 +41,14 @@ class SilentHostsTest {
             """;
 
     private final List<Integer> silent = new ArrayList<>();
-    private final List<SilentHosts.Question> asked = new ArrayList<>();
+    private final List<HostFailureDetector.Question> asked = new ArrayList<>();
     private final List<Integer> refusing = new ArrayList<>();
-    private SilentHosts.Answer answer = SilentHosts.Answer.NOTHING;
+    private HostFailureDetector.Answer answer = HostFailureDetector.Answer.NOTHING;
     private Duration inState = Duration.ofSeconds(1);
     private LostReason reason = LostReason.NOT_REACHABLE;
     private QuorumStatus quorum = QuorumStatus.EXIST;
     private Duration lastHeard = Duration.ofSeconds(1);
-    private SilentHosts hosts;
+    private HostFailureDetector hosts;
 
     @TempDir private Path directory;
 
@@ -66,14 +66,14 @@ class SilentHostsTest {
         SettingsResult result = WatchdogSettings.load(List.of(file), OptionalInt.of(0));
         WatchdogSettings settings = ((SettingsResult.Loaded) result).settings();
         hosts =
-                new SilentHosts(
+                new HostFailureDetector(
                         settings,
                         CompletableFuture::new,
                         (_, question) -> {
                             asked.add(question);
                             return answer;
                         },
-                        new SilentHosts.Listener() {
+                        new HostFailureDetector.Listener() {
                             @Override
                             public void hostSilent(int backend) {
                                 silent.add(backend);
@@ -124,7 +124,7 @@ class SilentHostsTest {
 
     @Test
     void databaseThatAnswersHasLostNothingButItsWatchdog() {
-        answer = SilentHosts.Answer.CONNECTION;
+        answer = HostFailureDetector.Answer.CONNECTION;
         hosts.look(cluster(WatchdogState.LOST, false));
 
         assertThat(silent).isEmpty();
@@ -132,7 +132,7 @@ class SilentHostsTest {
 
     @Test
     void databaseThatRefusesHasDiedWithItsWatchdogUnlessThatSaidGoodbye() {
-        answer = SilentHosts.Answer.REFUSAL;
+        answer = HostFailureDetector.Answer.REFUSAL;
 
         hosts.look(cluster(WatchdogState.SHUTDOWN, false));
         assertThat(refusing).isEmpty();
@@ -178,7 +178,8 @@ class SilentHostsTest {
         hosts.look(cluster(WatchdogState.LOST, false));
 
         assertThat(asked)
-                .containsExactly(SilentHosts.Question.PORT_SOON, SilentHosts.Question.PORT);
+                .containsExactly(
+                        HostFailureDetector.Question.PORT_SOON, HostFailureDetector.Question.PORT);
     }
 
     /// After a good-bye the primary is not suspended, and may only be busy.
@@ -191,9 +192,9 @@ class SilentHostsTest {
 
         assertThat(asked)
                 .containsExactly(
-                        SilentHosts.Question.PORT,
-                        SilentHosts.Question.PORT,
-                        SilentHosts.Question.SERVER);
+                        HostFailureDetector.Question.PORT,
+                        HostFailureDetector.Question.PORT,
+                        HostFailureDetector.Question.SERVER);
     }
 
     @Test
@@ -203,13 +204,19 @@ class SilentHostsTest {
             int port = suspended.getLocalPort();
 
             assertThat(
-                            SilentHosts.answers(
-                                    host, port, SilentHosts.Question.PORT, new TimeoutFactor(1)))
-                    .isEqualTo(SilentHosts.Answer.CONNECTION);
+                            HostFailureDetector.answers(
+                                    host,
+                                    port,
+                                    HostFailureDetector.Question.PORT,
+                                    new TimeoutFactor(1)))
+                    .isEqualTo(HostFailureDetector.Answer.CONNECTION);
             assertThat(
-                            SilentHosts.answers(
-                                    host, port, SilentHosts.Question.SERVER, new TimeoutFactor(1)))
-                    .isEqualTo(SilentHosts.Answer.NOTHING);
+                            HostFailureDetector.answers(
+                                    host,
+                                    port,
+                                    HostFailureDetector.Question.SERVER,
+                                    new TimeoutFactor(1)))
+                    .isEqualTo(HostFailureDetector.Answer.NOTHING);
         }
     }
 

@@ -28,7 +28,7 @@ import org.pgwatchdog.session.SessionException;
 /// Finds backends whose host is gone: its watchdog has fallen silent or was stopped, as in a reboot, and PostgreSQL does not
 /// answer there either. A pgpool with such a backend makes each new client wait until its health check has used up all
 /// retries, for most of a minute with the settings of Pgpool-II's own example. One thread.
-public final class SilentHosts implements AutoCloseable {
+public final class HostFailureDetector implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
     /// A host that has been silent for longer is looked at every tenth time.
@@ -102,7 +102,7 @@ public final class SilentHosts implements AutoCloseable {
     }
 
     /// @param cluster the cluster as the core sees it now
-    public SilentHosts(
+    public HostFailureDetector(
             WatchdogSettings settings,
             Supplier<CompletableFuture<ClusterSnapshot>> cluster,
             Listener listener) {
@@ -114,7 +114,7 @@ public final class SilentHosts implements AutoCloseable {
     }
 
     /// @param answers what the host of a backend answers at its port
-    SilentHosts(
+    HostFailureDetector(
             WatchdogSettings settings,
             Supplier<CompletableFuture<ClusterSnapshot>> cluster,
             BiFunction<Backend, Question, Answer> answers,
@@ -271,7 +271,7 @@ public final class SilentHosts implements AutoCloseable {
                         () -> TcpProbe.repeated(backend.host(), backend.port(), limit));
         // Its watchdog is asked only if the database's port is slow, and then at the same time.
         Optional<Task<Boolean>> mute =
-                probe.await(ANSWER_USUAL).filter(SilentHosts::isAnswer).isPresent()
+                probe.await(ANSWER_USUAL).filter(HostFailureDetector::isAnswer).isPresent()
                         ? Optional.empty()
                         : Optional.of(Task.start("watchdog-port", () -> isMute(backend, limit)));
         TcpProbe database = probe.join();
@@ -311,7 +311,7 @@ public final class SilentHosts implements AutoCloseable {
                 && settings.cluster().nodes().stream()
                         .filter(node -> beside.contains(node.id()))
                         .map(node -> TcpProbe.repeated(node.host(), node.wdPort(), limit))
-                        .noneMatch(SilentHosts::isAnswer);
+                        .noneMatch(HostFailureDetector::isAnswer);
     }
 
     /// With a cluster record, a host that has not returned from a power failure counts too, because the others can go on without it.

@@ -18,7 +18,7 @@ import org.pgwatchdog.replication.rules.ClusterView;
 ///
 /// The leader decides which of the two applies, for one backend at a time. If several hosts shut down together, a standby may
 /// become the primary while its own request is waiting, and it must not be detached then.
-final class Leaving {
+final class HostDrain {
     /// The time that every Pgpool-II gets to apply the change. It pauses for a second after its previous change.
     static final Duration POOLS = Duration.ofSeconds(2);
 
@@ -38,7 +38,7 @@ final class Leaving {
     }
 
     /// @param switching whether a switchover is in progress on this node
-    Leaving(Cluster cluster, BooleanSupplier switching) {
+    HostDrain(Cluster cluster, BooleanSupplier switching) {
         this.cluster = cluster;
         this.switching = switching;
     }

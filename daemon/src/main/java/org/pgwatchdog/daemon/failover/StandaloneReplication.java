@@ -20,7 +20,7 @@ import org.pgwatchdog.replication.rules.Report;
 
 /// Carries out an operator's orders in the command's own process: for a script on a host where no pgwatchdog manages
 /// replication, such as the `failover_command` of a Pgpool-II with the built-in watchdog. The databases themselves say which is the primary.
-public final class WithoutDaemon implements Cluster, AutoCloseable {
+public final class StandaloneReplication implements Cluster, AutoCloseable {
     private final Set<Integer> backends;
     private final Consumer<String> lines;
     private final Replication replication;
@@ -29,7 +29,7 @@ public final class WithoutDaemon implements Cluster, AutoCloseable {
     private volatile int primary = -1;
 
     /// @param lines gets what a daemon would log
-    public WithoutDaemon(
+    public StandaloneReplication(
             WatchdogSettings settings, Optional<Path> keyFile, Consumer<String> lines) {
         ReplicationPlan plan = ReplicationWiring.planOf(settings, keyFile);
         this.backends =

@@ -16,8 +16,8 @@ import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
 import org.pgwatchdog.replication.rules.WalHistory;
 
-/// Runs the real [Upkeep] and [Slots] for one database, as `Keeper` and `StandbyActions` do.
-final class SimKeeper {
+/// Runs the real [Upkeep] and [Slots] for one database, as `StandbySupervisor` and `StandbyActions` do.
+final class SimStandbySupervisor {
     private static final Trouble FAILED =
             new Trouble(Trouble.Code.STEP_FAILED, "a step has failed", "");
 
@@ -39,7 +39,7 @@ final class SimKeeper {
     /// Whether it is taking a step.
     boolean acts;
 
-    SimKeeper(World world, SimDaemon daemon) {
+    SimStandbySupervisor(World world, SimDaemon daemon) {
         this.world = world;
         this.daemon = daemon;
         this.database = world.databases.get(daemon.host.id);
