@@ -70,8 +70,6 @@
     <exec-plugin.version>3.6.4</exec-plugin.version>
     <!-- Modules with a module-info set this to package. -->
     <module.descriptor.phase>none</module.descriptor.phase>
-    <!-- A bare name is looked up in the toolchain; Maven on JDK 25 itself has none (profile own-jdk). -->
-    <jar.executable>jar</jar.executable>
     <!-- False in the profile own-jdk: Maven on JDK 25 compiles by itself, with a warm compiler (.mvn/jvm.config). -->
     <compiler.fork>true</compiler.fork>
     <spotless.version>3.11.0</spotless.version>
@@ -297,7 +295,7 @@
             <phase>${module.descriptor.phase}</phase>
             <goals><goal>exec</goal></goals>
             <configuration>
-              <executable>${jar.executable}</executable>
+              <executable>jar</executable>
               <arguments>
                 <argument>--update</argument>
                 <argument>--file</argument>
@@ -510,9 +508,22 @@
       <id>own-jdk</id>
       <activation><jdk>[25,26)</jdk></activation>
       <properties>
-        <jar.executable>${java.home}/bin/jar</jar.executable>
         <compiler.fork>false</compiler.fork>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- This JDK can read our module descriptors. Adding them afterwards would change each archive in every build, and
+                 all modules that use it would be compiled again. -->
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
+            <configuration><excludes combine.self="override"/></configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
+            <configuration><skip>true</skip></configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- The formatter needs Maven itself on JDK 21 or newer: ./test and CONTRIBUTING.md see to it. -->
@@ -552,15 +563,6 @@
               <annotationProcessorPaths combine.self="override"/>
               <compilerArgs combine.self="override"><arg>-proc:none</arg></compilerArgs>
             </configuration>
-          </plugin>
-          <plugin>
-            <!-- The launcher has Maven run on the JDK 25, which reads our module descriptors: no jar tool is needed. -->
-            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
-            <configuration><excludes combine.self="override"/></configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId>
-            <configuration><skip>true</skip></configuration>
           </plugin>
         </plugins>
       </build>
