@@ -4,6 +4,8 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.pgwatchdog.replication.hba.HbaRule;
+import org.pgwatchdog.replication.hba.HbaRule.Name;
 
 /// Compares the pg_hba.conf of this host with that of the primary. The rules that `setup` writes are left out: [Prerequisites]
 /// checks them, and they may differ, because each host resolves the host names itself.
@@ -66,24 +68,26 @@ record AccessRuleComparison(String user, Set<InetAddress> hosts) {
         return found;
     }
 
-    private List<String> lines(List<AccessRule> rules) {
+    private List<String> lines(List<HbaRule> rules) {
         return rules.stream()
                 .filter(rule -> !isWrittenBySetup(rule))
-                .map(AccessRule::line)
+                .map(rule -> HbaRule.shown(rule.normalizedLine()))
                 .distinct()
                 .toList();
     }
 
-    private boolean isWrittenBySetup(AccessRule rule) {
+    private boolean isWrittenBySetup(HbaRule rule) {
         if (!rule.type().equals("host")
                 || !rule.method().equals("scram-sha-256")
-                || rule.singleAddress().isEmpty()) {
+                || rule.address().single().isEmpty()) {
             return false;
         }
-        InetAddress address = rule.singleAddress().orElseThrow();
+        InetAddress address = rule.address().single().orElseThrow();
         // Debian gives a host's own name the address 127.0.1.1.
-        boolean isOfBackend = hosts.contains(address) || rule.address().equals("127.0.1.1/32");
-        return rule.users().equals(user)
-                || (isOfBackend && rule.databases().equals("all") && rule.users().equals("all"));
+        boolean isOfBackend =
+                hosts.contains(address) || address.getHostAddress().equals("127.0.1.1");
+        List<Name> all = List.of(Name.ALL);
+        return rule.users().stream().allMatch(name -> name.text().equals(HbaRule.bytes(user)))
+                || (isOfBackend && rule.databases().equals(all) && rule.users().equals(all));
     }
 }

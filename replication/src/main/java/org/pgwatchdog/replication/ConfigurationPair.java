@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.Difference.Severity;
 import org.pgwatchdog.replication.ServerProfile.Setting;
+import org.pgwatchdog.replication.hba.HbaRule;
 
 /// The configurations of the primary and of this host's server, prepared for a comparison.
 ///
@@ -41,8 +42,16 @@ record ConfigurationPair(
                             theirs.put(name, wanted);
                             ours.put(name, same ? wanted.from(own.origin()) : own);
                         }));
+        Optional<String> theirText =
+                primaryFiles.flatMap(files -> files.rules(ConfigurationCopy.HBA));
+        Optional<String> ourText = localFiles.rules(ConfigurationCopy.HBA);
+        // Restoring the quotes on one side only would make equal files differ.
+        boolean hasTexts = theirText.isPresent() && ourText.isPresent();
         return new ConfigurationPair(
-                primary.with(theirs), local.with(ours), primaryFiles, localFiles);
+                primary.with(theirs).withQuotesOf(hasTexts ? theirText.get() : ""),
+                local.with(ours).withQuotesOf(hasTexts ? ourText.get() : ""),
+                primaryFiles,
+                localFiles);
     }
 
     private static String spelling(Setting setting) {
@@ -111,7 +120,7 @@ record ConfigurationPair(
                 text ->
                         RuleText.operatorsRules(text).stream()
                                 .filter(relevant)
-                                .map(RuleText::shown)
+                                .map(HbaRule::shown)
                                 .distinct()
                                 .toList();
         return primaryFiles

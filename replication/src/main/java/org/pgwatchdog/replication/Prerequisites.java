@@ -12,6 +12,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.hba.HbaRule;
+import org.pgwatchdog.replication.hba.HbaRule.Name;
+import org.pgwatchdog.replication.hba.Login;
 import org.pgwatchdog.replication.rules.SynchronousStandbys;
 
 /// What a running PostgreSQL of this host lacks for `manage_replication`, for `setup` and `doctor`. Asks it with `psql` as the
@@ -162,9 +165,8 @@ public final class Prerequisites {
                             "older versions keep a standby's settings in recovery.conf"));
         }
         List<Lack> lacks = new ArrayList<>(ofSettings());
-        List<Requirement> requirements = new ArrayList<>(ofAccess(everybody));
-        requirements.addAll(ofRole());
-        lacks.addAll(unmet(requirements));
+        lacks.addAll(ofAccess(everybody));
+        lacks.addAll(unmet(ofRole()));
         SynchronousStandbys synchronous =
                 SynchronousStandbys.of(setting("synchronous_standby_names"));
         List<String> others =
@@ -272,10 +274,17 @@ public final class Prerequisites {
         return lacks;
     }
 
-    private List<Requirement> ofAccess(boolean everybody) throws IOException {
-        List<Requirement> rules = new ArrayList<>();
-        String user =
-                plan.user().matches("[a-z_][a-z0-9_]*") ? plan.user() : '"' + plan.user() + '"';
+    private List<Lack> ofAccess(boolean everybody) throws IOException {
+        ClusterLogins logins = new ClusterLogins(plan, List.of());
+        ClusterLogins.Server facts = logins.server(this::ask);
+        List<HbaRule> rules = facts.rules();
+        List<HbaRule> forSessions =
+                rules.stream()
+                        .filter(rule ->
+                                !everybody || rule.rejects() || rule.users().contains(Name.ALL))
+                        .toList();
+        List<Lack> lacks = new ArrayList<>();
+        String user = HbaRule.role(plan.user());
         for (String host :
                 plan.members().stream()
                         .map(ReplicationPlan.Member::host)
@@ -290,45 +299,26 @@ public final class Prerequisites {
                                 + "/"
                                 + address.getAddress().length * Byte.SIZE
                                 + " scram-sha-256";
-                rules.add(
-                        new Requirement(
-                                admits("'replication' = ANY (database)", plan.user(), host, plain),
-                                Place.ACCESS,
-                                "host replication " + user + rest,
-                                "for the standby on " + host));
-                rules.add(
-                        new Requirement(
-                                admits(
-                                        "database && '{all,postgres}'",
-                                        everybody ? "all" : plan.user(),
-                                        host,
-                                        plain),
-                                Place.ACCESS,
-                                (everybody ? "host all all" : "host postgres " + user) + rest,
-                                (everybody ? "for pgpool and pg_rewind on " : "for pg_rewind on ")
-                                        + host));
+                if (!logins.hasRule(facts, rules, Login.REPLICATION, host, address)) {
+                    lacks.add(
+                            new Lack(
+                                    Place.ACCESS,
+                                    "host replication " + user + rest,
+                                    "for the standby on " + host));
+                }
+                if (!logins.hasRule(facts, forSessions, ReplicationPlan.DATABASE, host, address)) {
+                    lacks.add(
+                            new Lack(
+                                    Place.ACCESS,
+                                    (everybody ? "host all all" : "host postgres " + user) + rest,
+                                    (everybody
+                                                    ? "for pgpool and pg_rewind on "
+                                                    : "for pg_rewind on ")
+                                            + host));
+                }
             }
         }
-        return rules;
-    }
-
-    /// The SQL expression for whether a line of pg_hba.conf is meant for that login, and no earlier line rejects it. Only a
-    /// login tells whether it succeeds.
-    private String admits(String database, String user, String host, String address) {
-        return """
-        (WITH matching AS (SELECT * FROM pg_hba_file_rules WHERE type LIKE 'host%%' AND %s
-            AND CASE WHEN netmask IS NULL THEN address IN ('all', 'samenet', %s)
-              WHEN family(netmask::inet) = family(%3$s) THEN (%3$s & netmask::inet) = (address::inet & netmask::inet) END)
-          SELECT EXISTS (SELECT FROM matching WHERE auth_method <> 'reject' AND user_name && ARRAY['all', %4$s]
-            AND line_number < ALL (SELECT line_number FROM matching
-              WHERE type = 'host' AND auth_method = 'reject' AND user_name && ARRAY['all', %5$s])))\
-        """
-                .formatted(
-                        database,
-                        Sql.literal(host),
-                        Sql.literal(address) + "::inet",
-                        Sql.literal(user),
-                        Sql.literal(plan.user()));
+        return lacks;
     }
 
     private List<Requirement> ofRole() {

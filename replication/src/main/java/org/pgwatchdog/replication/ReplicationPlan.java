@@ -3,10 +3,10 @@ package org.pgwatchdog.replication;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
@@ -95,8 +95,8 @@ public record ReplicationPlan(
         if (conninfo.isBlank()) {
             return Report.Receiver.NOBODY;
         }
-        String host = word(conninfo, "host").orElse("");
-        String port = word(conninfo, "port").orElse("5432");
+        String host = values(conninfo, "host").findFirst().orElse("");
+        String port = values(conninfo, "port").findFirst().orElse("5432");
         return members.stream()
                 .filter(one ->
                         one.host().equalsIgnoreCase(host)
@@ -106,12 +106,16 @@ public record ReplicationPlan(
                 .orElse(Report.Receiver.STRANGER);
     }
 
-    private static Optional<String> word(String conninfo, String key) {
+    /// The value of a parameter in `replication_options`, or an empty text. As in libpq, the last one counts.
+    String option(String key) {
+        return values(options, key).reduce("", (_, later) -> later);
+    }
+
+    private static Stream<String> values(String conninfo, String key) {
         return Pattern.compile("(?:^|\\s)" + key + "\\s*=\\s*(?:'([^']*)'|(\\S+))")
                 .matcher(conninfo)
                 .results()
-                .map(found -> found.group(1) == null ? found.group(2) : found.group(1))
-                .findFirst();
+                .map(found -> found.group(1) == null ? found.group(2) : found.group(1));
     }
 
     /// How a standby reaches that source.

@@ -1,41 +1,42 @@
 package org.pgwatchdog.replication;
 
 import java.net.InetAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.hba.HbaFile;
+import org.pgwatchdog.replication.hba.HbaFile.Dialect;
+import org.pgwatchdog.replication.hba.HbaRule;
+import org.pgwatchdog.replication.hba.HbaRule.Name;
+import org.pgwatchdog.replication.hba.Login;
+import org.pgwatchdog.replication.hba.Match;
 
 /// Operations on the text of pg_hba.conf and pg_ident.conf. Bytes are represented as Latin-1 characters.
 public final class RuleText {
-    /// Marks the rules that `setup` writes for the hosts of the cluster. They can differ, because each host resolves the
-    /// host names itself.
-    private static final String FOR_CLUSTER_HOST = "# pgwatchdog: for ";
-
     private static final String HIDDEN = "# hidden=";
     private static final Pattern SECRET =
             Pattern.compile("(?id)(.*?[ \\t])(?:ldap|pam|radius)[ \\t].*(?:passwd|secret).*");
-    private static final Pattern INCLUDE =
-            Pattern.compile("^include(?:_dir)? \"?([^\"]+)|(?<=[ ,])@\"?([^ ,\"]+)");
+    private static final Pattern CHECKSUM = Pattern.compile(" " + HIDDEN + "\\w+");
 
     private RuleText() {}
 
     /// The lines without comments and without differences in white space.
     static List<String> rules(String text) {
         return joined(text)
-                .map(line ->
-                        line.replaceAll("^((?:[^\"#]|\"[^\"]*\")*+)(?!" + HIDDEN + ")#.*", "$1"))
-                .map(line -> line.strip().replaceAll("[ \\t]+", " "))
-                .filter(line -> !line.isEmpty())
+                .filter(line -> !HbaFile.words(line).isEmpty())
+                .map(line -> {
+                    Matcher checksum = CHECKSUM.matcher(line);
+                    return HbaFile.words(line) + (checksum.find() ? checksum.group() : "");
+                })
                 .toList();
     }
 
@@ -51,8 +52,10 @@ public final class RuleText {
                         .collect(Collectors.joining("\n")));
     }
 
+    /// Whether `setup` has written this rule for a host of the cluster. Such rules can differ, because each host resolves the
+    /// host names itself.
     public static boolean isForClusterHost(String line) {
-        return line.contains(FOR_CLUSTER_HOST) && !line.stripLeading().startsWith("#");
+        return HbaFile.rule(line).filter(HbaRule::isForClusterHost).isPresent();
     }
 
     /// Replaces each rule that has a password among its options by one that rejects its clients and shows a checksum.
@@ -61,13 +64,16 @@ public final class RuleText {
                 .map(line -> {
                     Matcher rule = SECRET.matcher(line);
                     return rule.matches()
-                            ? rule.group(1)
-                                    + "reject   "
-                                    + HIDDEN
-                                    + Confidential.checksum(rules(line).toString())
+                            ? rule.group(1) + "reject   " + HIDDEN + checksum(line)
                             : line;
                 })
                 .collect(Collectors.joining("\n"));
+    }
+
+    /// Nodes of different releases compare this value, so its input must not change.
+    private static String checksum(String line) {
+        String rule = line.replaceAll("^((?:[^\"#]|\"[^\"]*\")*+)#.*", "$1");
+        return Confidential.checksum("[" + rule.strip().replaceAll("[ \\t]+", " ") + "]");
     }
 
     /// Tells the operator in the file what [#withoutSecrets] has done.
@@ -98,45 +104,44 @@ public final class RuleText {
     ///
     /// @param hosts the addresses of the present hosts
     static String withoutFormerHosts(String text, Set<InetAddress> hosts) {
-        Predicate<AccessRule> isOfFormerHost =
+        Predicate<HbaRule> isOfFormerHost =
                 rule ->
-                        rule.singleAddress()
+                        rule.address()
+                                .single()
                                 .filter(address -> !hosts.contains(address))
                                 .isPresent();
         return Stream.of(text.split("\n", -1))
                 .filter(line ->
                         !isForClusterHost(line)
-                                || AccessRule.parse(line).filter(isOfFormerHost).isEmpty())
+                                || HbaFile.rule(line).filter(isOfFormerHost).isEmpty())
                 .collect(Collectors.joining("\n"));
     }
 
     /// The first file that `file` would need with this text, and that cannot be read on this host.
     static Optional<Path> missingInclude(Path file, String text) {
-        return rules(text).stream()
-                .flatMap(rule -> INCLUDE.matcher(rule).results())
-                .filter(found -> found.group(1) != null || !isIdentMap(file))
-                .map(found ->
-                        file.resolveSibling(shown(found.group(found.group(1) == null ? 2 : 1))))
-                .filter(path -> !Files.isReadable(path))
-                .findFirst();
-    }
-
-    private static boolean isIdentMap(Path file) {
-        return String.valueOf(file.getFileName()).contains("ident");
+        return HbaFile.parse(Dialect.POSTGRESQL, file, text).unreadable();
     }
 
     /// Whether this line rejects every login that the other line admits, so that the other line has no effect behind it.
     public static boolean shadows(String line, String other) {
-        Optional<AccessRule> first = AccessRule.parse(line);
-        Optional<AccessRule> second = AccessRule.parse(other);
-        return first.isPresent()
-                && second.isPresent()
-                && Lockouts.shadows(first.get(), second.get());
+        Optional<Login> login = HbaFile.rule(other).flatMap(RuleText::intendedLogin);
+        return login.isPresent()
+                && HbaFile.rule(line)
+                        .filter(rule -> rule.type().equals("host") && rule.rejects())
+                        .filter(rule -> login.get().match(rule) == Match.YES)
+                        .isPresent();
     }
 
-    /// Text from a file as it is printed.
-    static String shown(String bytes) {
-        return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8)
-                .replaceAll("\\p{Cc}", " ");
+    /// The login for which `setup` writes this rule; empty unless it has an IP address.
+    private static Optional<Login> intendedLogin(HbaRule rule) {
+        Function<List<Name>, String> only =
+                names ->
+                        names.size() == 1 && !names.getFirst().is("all")
+                                ? HbaRule.shown(names.getFirst().text())
+                                : Login.OTHER;
+        String database = rule.isForSessions() ? only.apply(rule.databases()) : Login.REPLICATION;
+        return rule.address()
+                .base()
+                .map(from -> Login.of(only.apply(rule.users()), List.of(), database, from));
     }
 }

@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 import org.pgwatchdog.database.ConfigurationFiles;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.ServerProfile.Source;
+import org.pgwatchdog.replication.hba.HbaRule;
+import org.pgwatchdog.replication.hba.HbaView;
 
 /// Replaces pg_hba.conf and pg_ident.conf by those of another host.
 final class RulesEdit implements ServerConfigurator.Edit {
@@ -59,7 +61,7 @@ final class RulesEdit implements ServerConfigurator.Edit {
                                             .filter(rule -> !old.contains(rule))
                                             .map(rule -> "+ " + name + ": " + rule))
                             .map(line ->
-                                    RuleText.shown(line)
+                                    HbaRule.shown(line)
                                             .replaceFirst(
                                                     "reject # hidden=",
                                                     "(options not shown) # checksum "))
@@ -102,7 +104,7 @@ final class RulesEdit implements ServerConfigurator.Edit {
         List<String> paths = owner.row(2, PATHS);
         String hba = read(Path.of(paths.getFirst()));
         String ident = read(Path.of(paths.getLast()));
-        validate(owner, logins);
+        validate(owner, logins, hba);
         return new ConfigurationChange(ConfigurationChange.Kind.RULES, "", "", hba, ident);
     }
 
@@ -114,23 +116,22 @@ final class RulesEdit implements ServerConfigurator.Edit {
         return Files.readString(file, StandardCharsets.ISO_8859_1);
     }
 
-    /// The views show the files as they are on the disk, including the files to which they refer. A rule that cannot match
-    /// because TLS is off has an error text, too, but PostgreSQL accepts it.
-    private static void validate(Source owner, ClusterLogins logins) throws IOException {
-        ServerProfile server = ServerProfile.readInBatch(owner);
+    /// The views show the files as they are on the disk, including the files to which they refer.
+    private static void validate(Source owner, ClusterLogins logins, String hba)
+            throws IOException {
+        ClusterLogins.Server server = logins.server(owner);
         String errors =
-                "SELECT 'pg_hba.conf', line_number, coalesce(error, 'the rule is invalid') FROM pg_hba_file_rules WHERE type IS NULL"
+                "SELECT 'pg_hba.conf', place, error FROM "
+                        + HbaView.FIRST_ERROR
                         + (server.version() < 15
                                 ? ""
-                                : " UNION ALL SELECT 'pg_ident.conf', line_number, error FROM pg_ident_file_mappings WHERE error IS NOT NULL");
+                                : " UNION ALL SELECT 'pg_ident.conf', place, error FROM "
+                                        + HbaView.FIRST_IDENT_ERROR);
         List<List<String>> rows = owner.rows(3, errors);
         if (!rows.isEmpty()) {
-            throw new IOException(
-                    "%s has an error in line %s: %s".formatted(rows.getFirst().toArray()));
+            throw new IOException("%s has an error in %s: %s".formatted(rows.getFirst().toArray()));
         }
-        if (server.accessRules().isPresent()) {
-            requireLogins(logins.refusedBy(server.accessRules().get(), owner));
-        }
+        requireLogins(logins.refusedOn(server, hba));
     }
 
     private static void requireLogins(Optional<String> refused) throws IOException {
@@ -163,7 +164,7 @@ final class RulesEdit implements ServerConfigurator.Edit {
                 ConfigurationFiles.replace(file.path(), file.after());
             }
         }
-        validate(owner, logins);
+        validate(owner, logins, files.getFirst().after());
     }
 
     @Override

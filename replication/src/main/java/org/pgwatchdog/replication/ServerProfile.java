@@ -6,6 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.hba.HbaFile;
+import org.pgwatchdog.replication.hba.HbaFile.Dialect;
+import org.pgwatchdog.replication.hba.HbaRule;
+import org.pgwatchdog.replication.hba.HbaView;
 
 /// The configuration of a running server. It is read with the same queries from the primary and from the server of this host.
 ///
@@ -16,7 +20,7 @@ record ServerProfile(
         int version,
         String systemId,
         Map<String, Setting> settings,
-        Optional<List<AccessRule>> accessRules) {
+        Optional<List<HbaRule>> accessRules) {
     /// The expression for whether the role `%1$s` may read the rules of pg_hba.conf.
     static final String READS_ACCESS_RULES =
             "has_table_privilege(%1$s, 'pg_hba_file_rules', 'SELECT')"
@@ -38,13 +42,6 @@ record ServerProfile(
             FROM pg_settings WHERE source NOT IN ('client', 'session', 'user', 'database', 'database user', 'global')
               AND (SELECT count(set_config(name, NULL, true)) FROM pg_settings
                 WHERE source = 'session' AND name NOT IN ('search_path', 'transaction_timeout')) >= 0\
-            """;
-
-    /// The column `options` is not read, because it can contain the password for an LDAP or RADIUS server.
-    private static final String ACCESS_RULES =
-            """
-            SELECT type, array_to_string(database, ','), array_to_string(user_name, ','), coalesce(address, ''),
-              coalesce(netmask, ''), auth_method, count(*) OVER () FROM pg_hba_file_rules WHERE error IS NULL\
             """;
 
     /// A way to run a query on a server.
@@ -114,7 +111,7 @@ record ServerProfile(
 
     /// The same as [#read] for a source that starts `psql` for each call.
     static ServerProfile readInBatch(Source psql) throws IOException {
-        return read(psql.batch(SERVER, SETTINGS, ACCESS_RULES));
+        return read(psql.batch(SERVER, SETTINGS, HbaView.RULES));
     }
 
     static ServerProfile read(Source server) throws IOException {
@@ -134,26 +131,29 @@ record ServerProfile(
                 Integer.parseInt(facts.get(0)),
                 facts.get(1),
                 settings,
-                facts.get(2).equals("1") ? accessRules(server) : Optional.empty());
-    }
-
-    /// Empty if the file is so long that the output of `psql` was truncated.
-    private static Optional<List<AccessRule>> accessRules(Source server) throws IOException {
-        List<List<String>> rows = server.rows(7, ACCESS_RULES);
-        String count = Integer.toString(rows.size());
-        return rows.stream().allMatch(row -> row.getLast().equals(count))
-                ? Optional.of(rows.stream().map(AccessRule::of).toList())
-                : Optional.empty();
+                facts.get(2).equals("1")
+                        ? HbaView.rules(server.rows(7, HbaView.RULES))
+                        : Optional.empty());
     }
 
     ServerProfile with(Map<String, Setting> otherSettings) {
         return new ServerProfile(version, systemId, otherSettings, accessRules);
     }
 
+    /// The same server with the quotes that its rules have in this text of pg_hba.conf.
+    ServerProfile withQuotesOf(String text) {
+        List<HbaRule> written = HbaFile.rulesIn(Dialect.ofPostgres(version), text);
+        return new ServerProfile(
+                version,
+                systemId,
+                settings,
+                accessRules.map(rules -> HbaView.withQuotes(rules, written)));
+    }
+
     /// The same server with these further lines in its pg_hba.conf.
     ServerProfile withRules(List<String> lines) {
-        List<AccessRule> added =
-                lines.stream().flatMap(line -> AccessRule.parse(line).stream()).toList();
+        List<HbaRule> added =
+                lines.stream().flatMap(line -> HbaFile.rule(HbaRule.bytes(line)).stream()).toList();
         return new ServerProfile(
                 version,
                 systemId,

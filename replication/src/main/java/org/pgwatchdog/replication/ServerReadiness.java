@@ -19,6 +19,7 @@ import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.ServerProfile.Source;
+import org.pgwatchdog.replication.hba.HbaView;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.replication.rules.HostFinding.Result;
@@ -50,8 +51,9 @@ public final class ServerReadiness {
             """
             SELECT coalesce((SELECT CASE WHEN setting ~* '^(on|t|y|1)' THEN sourcefile || ':' || sourceline END FROM pg_file_settings
                 WHERE lower(name) = 'default_transaction_read_only' AND error IS NULL ORDER BY seqno DESC LIMIT 1), '-'),
-              coalesce((SELECT min(line_number) FROM pg_hba_file_rules WHERE error IS NOT NULL), 0)\
-            """;
+              coalesce((SELECT place FROM %s), '-')\
+            """
+                    .formatted(HbaView.FIRST_ERROR);
 
     private final ReplicationPlan plan;
     private final Database database;
@@ -351,13 +353,13 @@ public final class ServerReadiness {
                                     .formatted(backend, row.getFirst()),
                             "remove the setting, and reload PostgreSQL"));
         }
-        if (!row.getLast().equals("0")) {
+        if (!row.getLast().equals("-")) {
             found.add(
                     HostFinding.warns(
                             Step.BOOT,
                             backend,
                             Code.CONFIGURATION_ERROR,
-                            "pg_hba.conf of backend %d has an error in line %s, so PostgreSQL may not start again"
+                            "pg_hba.conf of backend %d has an error in %s, so PostgreSQL may not start again"
                                     .formatted(backend, row.getLast()),
                             "see the view pg_hba_file_rules, correct the file, and reload PostgreSQL"));
         }

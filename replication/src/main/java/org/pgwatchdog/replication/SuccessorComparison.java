@@ -10,6 +10,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.replication.ServerProfile.Source;
+import org.pgwatchdog.replication.hba.HbaFile;
+import org.pgwatchdog.replication.hba.HbaRule;
+import org.pgwatchdog.replication.hba.Login;
 import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.replication.rules.HostFinding.Result;
 import org.pgwatchdog.replication.rules.HostFinding.Step;
@@ -31,15 +34,15 @@ record SuccessorComparison(
 
     private static final String USERS =
             """
-            SELECT rolname, (SELECT string_agg(g.rolname, ',') FROM pg_roles g WHERE pg_has_role(r.oid, g.oid, 'MEMBER'))
+            SELECT rolname, (SELECT string_agg(g.rolname, chr(10)) FROM pg_roles g WHERE pg_has_role(r.oid, g.oid, 'MEMBER'))
             FROM pg_roles r WHERE rolcanlogin AND NOT rolsuper AND NOT rolreplication AND rolname NOT LIKE 'pgwatchdog%'
             ORDER BY 1 LIMIT 1000\
             """;
 
     private static final String EXTENSIONS = "SELECT name, 1 FROM pg_available_extensions";
 
-    private static final List<AccessRule> EVERYBODY =
-            List.of(new AccessRule("host", "all", "all", "all", "md5"));
+    private static final List<HbaRule> EVERYBODY =
+            List.of(HbaFile.rule("host all all all md5").orElseThrow());
 
     List<HostFinding> with(ReplicationPlan.Member primary, Path data) throws IOException {
         try (Sql session = PrimaryComparison.session(plan, primary, ReplicationPlan.DATABASE)) {
@@ -111,7 +114,7 @@ record SuccessorComparison(
         ServerProfile ours = pair.local();
         Lockouts.Rules reference = rules(theirs, EVERYBODY);
         Lockouts.Rules own = rules(ours, List.of());
-        Optional<Lockouts.Attempt> refused =
+        Optional<String> refused =
                 reference.equals(own)
                         ? Optional.empty()
                         : Lockouts.find(reference, own, logins(databases));
@@ -133,28 +136,28 @@ record SuccessorComparison(
                         backend,
                         Code.LOGIN_REFUSED,
                         "pg_hba.conf of backend %d refuses %s, whom the primary accepts"
-                                .formatted(backend, refused.get().describe()),
+                                .formatted(backend, refused.get()),
                         "correct "
                                 + ours.value("hba_file")
                                 + " on its host, and reload PostgreSQL"));
     }
 
-    private Lockouts.Rules rules(ServerProfile server, List<AccessRule> ifUnreadable) {
+    private Lockouts.Rules rules(ServerProfile server, List<HbaRule> ifUnreadable) {
         return new Lockouts.Rules(
                 server.accessRules().orElse(ifUnreadable),
                 clients.tls() && server.value("ssl").equals("on"));
     }
 
-    private Stream<Lockouts.Attempt> logins(List<String> all) throws IOException {
+    private Stream<Login> logins(List<String> all) throws IOException {
         List<String> created =
                 all.stream().filter(name -> !name.matches("postgres|template1")).toList();
         List<String> databases = created.isEmpty() ? List.of(ReplicationPlan.DATABASE) : created;
         return local.rows(2, USERS).stream()
                 .filter(row -> !clients.checkRoles().contains(row.getFirst()))
                 .flatMap(row ->
-                        Lockouts.attempts(
+                        Lockouts.logins(
                                 row.getFirst(),
-                                List.of(row.getLast().split(",", -1)),
+                                List.of(row.getLast().split("\n", -1)),
                                 databases,
                                 clients.addresses()));
     }

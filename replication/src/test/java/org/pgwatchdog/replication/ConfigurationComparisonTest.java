@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.pgwatchdog.replication.Difference.Severity;
 import org.pgwatchdog.replication.ServerProfile.Origin;
 import org.pgwatchdog.replication.ServerProfile.Setting;
+import org.pgwatchdog.replication.hba.HbaFile;
+import org.pgwatchdog.replication.hba.HbaRule;
 
 /// The rules by which parameters and pg_hba.conf are compared.
 class ConfigurationComparisonTest {
@@ -123,10 +125,7 @@ class ConfigurationComparisonTest {
     }
 
     private static ServerProfile withRules(List<String> lines) {
-        Stream<AccessRule> rules =
-                lines.stream()
-                        .map(line -> line.split(" ", -1))
-                        .map(word -> new AccessRule(word[0], word[1], word[2], word[3], word[4]));
+        Stream<HbaRule> rules = lines.stream().map(line -> HbaFile.rule(line).orElseThrow());
         return new ServerProfile(15, "", Map.of(), Optional.of(rules.toList()));
     }
 

@@ -21,6 +21,7 @@ class PrerequisitesTest {
                     0,
                     "ALTER ROLE pgwatchdog NOLOGIN; REVOKE CONNECT ON DATABASE postgres FROM PUBLIC");
             trio.sh("sed -i /^host/d d0/pg_hba.conf");
+            trio.sh("echo 'host all,replication \"all\" all md5' >>d0/pg_hba.conf");
             assertThat(lacks(trio, 0))
                     .containsOnly(
                             "host replication", "host postgres", "ALTER ROLE", "GRANT CONNECT");

@@ -67,4 +67,23 @@ class RuleTextTest {
         assertThat(RuleText.missingInclude(hba, "include more"))
                 .contains(directory.resolve("more"));
     }
+
+    @Test
+    void quotesAreRespected(@TempDir Path directory) {
+        String own = "host all all 10.0.0.1/32 md5";
+        assertThat(RuleText.shadows("host all \"all\" all reject", own)).isFalse();
+        assertThat(RuleText.shadows("host \"my db\",all all all reject", own)).isTrue();
+        assertThat(RuleText.rules("local  \"a  b\" all peer"))
+                .containsExactly("local \"a  b\" all peer");
+        assertThat(
+                        RuleText.missingInclude(
+                                directory.resolve("pg_hba.conf"), "local \"a @b\" @\"c d\" peer"))
+                .contains(directory.resolve("c d"));
+    }
+
+    @Test
+    void checksumIsThatOfEarlierReleases() {
+        assertThat(RuleText.withoutSecrets(LDAP + "\"a  b\", c # d"))
+                .endsWith(Confidential.checksum("[" + LDAP + "\"a b\", c]"));
+    }
 }

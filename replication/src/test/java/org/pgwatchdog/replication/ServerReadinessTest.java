@@ -25,6 +25,7 @@ final class ServerReadinessTest {
             Prerequisites needs = trio.prerequisites(0);
             needs.grant(needs.ofComparison(), "");
             trio.sql(0, "CREATE ROLE staff; CREATE ROLE app LOGIN IN ROLE staff");
+            ConfigurationCopy.store(trio.server(0));
             ServerReadiness standby = trio.node(1).readiness().getFirst();
             trio.until("no findings", () -> standby.check(VIEW, CLIENTS, true).isEmpty());
 
@@ -47,6 +48,8 @@ final class ServerReadinessTest {
                     "SELECT pg_create_physical_replication_slot('s' || n) FROM generate_series(1, 9) n",
                     "PROMOTE FAILS 1 max_replication_slots");
             trio.sh("sed -i '1i host all +staff 127.0.0.0/8 reject' d1/pg_hba.conf");
+            // This rule is for a role named "all", so it does not admit app.
+            trio.sh("sed -i '1i host all \"all\" all md5' d1/pg_hba.conf");
             expect(trio, standby, 1, "SELECT", "ADMIT FAILS 1 .*the user app");
             expect(
                     trio,

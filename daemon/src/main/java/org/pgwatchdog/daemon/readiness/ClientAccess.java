@@ -24,7 +24,8 @@ import org.pgwatchdog.session.PoolPassword;
 ///
 /// @param rules those of pool_hba.conf
 /// @param passwords for each user in pool_passwd, a checksum that is too short to identify the password; empty if withheld
-record ClientAccess(boolean tls, List<String> rules, Map<String, String> passwords) {
+/// @param exact false in the answer of an earlier release, whose `rules` have lost their quotes and the gaps in their masks
+record ClientAccess(boolean tls, List<String> rules, Map<String, String> passwords, boolean exact) {
     /// Further rules and users are not compared.
     private static final int ENTRIES_MAX = 2000;
 
@@ -62,7 +63,8 @@ record ClientAccess(boolean tls, List<String> rules, Map<String, String> passwor
         return new ClientAccess(
                 tls,
                 Lockouts.rulesIn(hba.isPresent() ? text(hba) : "host all all all md5"),
-                passwords);
+                passwords,
+                true);
     }
 
     private static String text(Optional<Path> file) throws IOException {
@@ -94,7 +96,7 @@ record ClientAccess(boolean tls, List<String> rules, Map<String, String> passwor
     ClientAccess withoutPasswords() {
         Map<String, String> names = new TreeMap<>(passwords);
         names.replaceAll((_, checksum) -> checksum.equals(UNUSABLE) ? checksum : "");
-        return new ClientAccess(tls, rules, names);
+        return new ClientAccess(tls, rules, names, exact);
     }
 
     /// Why this Pgpool-II would refuse clients of the leader's.
@@ -110,6 +112,7 @@ record ClientAccess(boolean tls, List<String> rules, Map<String, String> passwor
         }
         Lockouts.betweenPools(leader.rules, rules, leader.tls)
                 .or(() -> Lockouts.betweenPools(leader.rules, rules, false))
+                .filter(_ -> exact == leader.exact || !(exact ? this : leader).needsExactRules())
                 .map(client ->
                         lockout(
                                 "pool_hba.conf on node "
@@ -132,6 +135,12 @@ record ClientAccess(boolean tls, List<String> rules, Map<String, String> passwor
                                         "use the same entries on all nodes, and reload Pgpool-II"))
                         .ifPresent(found::add);
         return found;
+    }
+
+    /// Whether an earlier release would report other rules for the same file: a rule has quotes, or a mask as a sixth field.
+    private boolean needsExactRules() {
+        return rules.stream()
+                .anyMatch(rule -> rule.contains("\"") || rule.split(" ", -1).length > 5);
     }
 
     private boolean lacks(String user, String wanted) {

@@ -36,7 +36,7 @@ final class ReadinessRequestsTest {
                     Set.of(1),
                     true,
                     List.of(HostFinding.unchecked(Step.FOLLOW, 2, "no answer")),
-                    new ClientAccess(true, List.of(), Map.of("app", "12ab")));
+                    new ClientAccess(true, List.of(), Map.of("app", "12ab"), true));
 
     private final ScriptedChannel channel = new ScriptedChannel();
     private final PeerRequests peers = channel.connect();
@@ -57,7 +57,7 @@ final class ReadinessRequestsTest {
                         """
                         readiness {"fingerprint":"f","backends":[1],"mayLead":true,"findings":[{"step":"FOLLOW",\
                         "result":"UNCHECKED","backend":2,"trouble":{"code":"NOT_CHECKED","cause":"no answer","remedy":""}}],\
-                        "access":{"tls":true,"rules":[],"passwords":{"app":"12ab"}}}\
+                        "access":{"tls":true,"rules":[],"passwords":{"app":"12ab"},"exact":true}}\
                         """);
     }
 

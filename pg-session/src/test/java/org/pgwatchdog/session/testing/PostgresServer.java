@@ -36,7 +36,7 @@ public final class PostgresServer implements AutoCloseable {
         return switch (System.getProperty("postgres.origin", "any")) {
             case "docker" -> startOn(PostgresContainer.start());
             case "local" -> startOn(PostgresHost.withLocalBinaries().orElseThrow());
-            case "embedded" -> startOn(PostgresHost.withEmbeddedBinaries());
+            case "embedded" -> startEmbedded();
             default -> startAnywhere();
         };
     }
@@ -45,6 +45,11 @@ public final class PostgresServer implements AutoCloseable {
     public static PostgresServer startHere() throws Exception {
         Optional<PostgresHost> local = PostgresHost.withLocalBinaries();
         return startOn(local.isPresent() ? local.get() : PostgresHost.withEmbeddedBinaries());
+    }
+
+    /// Starts one from the embedded binaries, whatever version this machine has installed.
+    public static PostgresServer startEmbedded() throws Exception {
+        return startOn(PostgresHost.withEmbeddedBinaries());
     }
 
     private static PostgresServer startAnywhere() throws Exception {

@@ -5,8 +5,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.pgwatchdog.daemon.access.HbaRule.Name;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
+import org.pgwatchdog.replication.hba.HbaRule;
+import org.pgwatchdog.replication.hba.HbaRule.Name;
 
 /// The text of the pool_hba.conf that `setup` writes.
 public final class PoolRules {

@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import org.pgwatchdog.daemon.access.HbaRule.Name;
+import org.pgwatchdog.replication.hba.HbaRule;
+import org.pgwatchdog.replication.hba.HbaRule.Name;
+import org.pgwatchdog.replication.hba.Login;
+import org.pgwatchdog.replication.hba.Match;
 
 /// Carries the rules of pg_hba.conf over to pool_hba.conf, so that Pgpool-II admits no client that PostgreSQL would refuse.
 ///

@@ -6,6 +6,10 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.hba.HbaFile;
+import org.pgwatchdog.replication.hba.HbaFile.Dialect;
+import org.pgwatchdog.replication.hba.HbaRule;
+import org.pgwatchdog.replication.hba.HbaView;
 
 /// Who can log in to a PostgreSQL server of this host.
 ///
@@ -21,14 +25,14 @@ public record ServerAccess(
             SET search_path = pg_catalog; SET role = none;
             SELECT 'file', current_setting('hba_file')
             UNION ALL SELECT 'tls', current_setting('ssl')
-            UNION ALL (SELECT 'error', 'line ' || line_number || ': ' || error FROM pg_hba_file_rules
-              WHERE error IS NOT NULL AND type IS NULL LIMIT 1)
+            UNION ALL SELECT 'error', place || ': ' || error FROM %s
             UNION ALL (SELECT 'superuser', encode(convert_to(rolname, getdatabaseencoding()), 'hex') FROM pg_roles
               WHERE rolsuper AND rolcanlogin AND rolname !~ '^pgwatchdog($|_check_)' ORDER BY rolname)
             UNION ALL SELECT 'content', 'on' WHERE EXISTS (SELECT FROM pg_stat_user_tables)
               OR EXISTS (SELECT FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1'))
               OR EXISTS (SELECT FROM pg_roles WHERE rolcanlogin AND NOT rolsuper AND rolname !~ '^pgwatchdog($|_check_)');
-            """;
+            """
+                    .formatted(HbaView.FIRST_ERROR);
 
     /// Asks the server, and reads its files. The process must have the privileges of the server's owner, because the server
     /// names those files.
@@ -41,7 +45,8 @@ public record ServerAccess(
                         .map(Path::of)
                         .findFirst()
                         .orElseThrow(() -> new IOException("PostgreSQL has returned no result"));
-        List<HbaRule> rules = HbaFile.read(file);
+        List<HbaRule> rules =
+                HbaFile.read(Dialect.ofPostgres(server.data().version()), file).rulesOrThrow();
         List<String> errors = values(rows, "error");
         if (!errors.isEmpty()) {
             throw new IOException(file + " has an error in " + errors.getFirst());

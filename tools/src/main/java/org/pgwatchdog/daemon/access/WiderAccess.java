@@ -6,8 +6,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.pgwatchdog.daemon.access.HbaRule.Name;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
+import org.pgwatchdog.replication.hba.HbaRule;
+import org.pgwatchdog.replication.hba.HbaRule.Name;
+import org.pgwatchdog.replication.hba.Login;
+import org.pgwatchdog.replication.hba.Login.Encryption;
+import org.pgwatchdog.replication.hba.Match;
 
 /// Finds a remote client that pool_hba.conf admits, although pg_hba.conf would refuse it or demand a stronger proof.
 ///
@@ -59,9 +63,7 @@ public final class WiderAccess {
                 Stream.of(Login.OTHER),
                 rules.stream()
                         .flatMap(rule -> field.apply(rule).stream())
-                        .filter(name -> !name.isGroup() && !name.isPattern() && !name.isSameRole())
-                        .filter(name ->
-                                Stream.of("all", "sameuser", "replication").noneMatch(name::is))
+                        .filter(Name::isLiteral)
                         .map(Name::text)
                         .distinct());
     }
@@ -73,8 +75,8 @@ public final class WiderAccess {
         for (String user : users.stream().filter(one -> counts(rule, one)).toList()) {
             for (String database : Stream.concat(databases.stream(), Stream.of(user)).toList()) {
                 for (Optional<InetAddress> from : origins) {
-                    Login login = new Login(user, database, from, true);
-                    if (isWider(rule, login) || isWider(rule, login.withoutTls())) {
+                    Login login = new Login(user, Optional.empty(), database, from, Encryption.TLS);
+                    if (isWider(rule, login) || isWider(rule, login.with(Encryption.NONE))) {
                         return Optional.of(describe(rule, login));
                     }
                     if (++tried > LOGINS_MAX) {
@@ -106,17 +108,8 @@ public final class WiderAccess {
         if (PoolRules.isPoolOnly(rule)) {
             return true;
         }
-        Login direct = server.hasTls() ? login : login.withoutTls();
-        for (HbaRule own : server.rules()) {
-            Match match = direct.match(own);
-            if (match != Match.NO && !isStricter(own, rule)) {
-                return false;
-            }
-            if (match == Match.YES) {
-                break;
-            }
-        }
-        return true;
+        Login direct = server.hasTls() ? login : login.with(Encryption.NONE);
+        return direct.verdict(server.rules(), own -> !isStricter(own, rule)) == Match.NO;
     }
 
     private static boolean isStricter(HbaRule own, HbaRule ofPool) {

@@ -1,7 +1,5 @@
-/// The rules of pg_hba.conf and pool_hba.conf, for `setup` and `doctor`: reading them, carrying them over from PostgreSQL to
-/// Pgpool-II, and finding a client that only Pgpool-II admits.
-///
-/// Text is kept as Latin-1 characters, one for each byte, because neither program gives these files an encoding.
+/// Carries access rules over from PostgreSQL to Pgpool-II, and finds a client that only Pgpool-II admits, for `setup` and
+/// `doctor`. As in `org.pgwatchdog.replication.hba`, text is kept as Latin-1 characters, one for each byte.
 @NullMarked
 package org.pgwatchdog.daemon.access;
 

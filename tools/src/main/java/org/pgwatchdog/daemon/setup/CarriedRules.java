@@ -5,9 +5,9 @@ import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.pgwatchdog.daemon.access.HbaRule;
 import org.pgwatchdog.daemon.access.RuleConversion;
 import org.pgwatchdog.daemon.access.ServerAccess;
+import org.pgwatchdog.replication.hba.HbaRule;
 
 /// The pool_hba.conf that corresponds to the pg_hba.conf of this host, and what `setup` says about it.
 record CarriedRules(String text, List<String> notes) {

@@ -9,13 +9,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
-import org.pgwatchdog.daemon.access.HbaFile;
-import org.pgwatchdog.daemon.access.HbaRule;
 import org.pgwatchdog.daemon.access.PoolRules;
 import org.pgwatchdog.daemon.access.ServerAccess;
 import org.pgwatchdog.daemon.access.WiderAccess;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.hba.HbaFile;
+import org.pgwatchdog.replication.hba.HbaFile.Dialect;
+import org.pgwatchdog.replication.hba.HbaRule;
 import org.pgwatchdog.session.FailureKind;
 import org.pgwatchdog.session.SessionException;
 
@@ -127,7 +128,7 @@ final class PoolAccess {
 
     private List<HbaRule> ownRules() throws SetupRefusal {
         try {
-            return HbaFile.parse(file, present);
+            return HbaFile.parse(Dialect.PGPOOL, file, present).rulesOrThrow();
         } catch (IOException e) {
             throw new SetupRefusal(String.valueOf(e.getMessage()));
         }

@@ -1,15 +1,14 @@
 package org.pgwatchdog.daemon.setup;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.pgwatchdog.daemon.access.HbaRule;
 import org.pgwatchdog.daemon.access.PoolRules;
 import org.pgwatchdog.replication.Prerequisites.Lack;
 import org.pgwatchdog.replication.Prerequisites.Place;
 import org.pgwatchdog.replication.RuleText;
+import org.pgwatchdog.replication.hba.HbaRule;
 
 /// The rules that `setup` adds to pg_hba.conf, and their order.
 ///
@@ -32,7 +31,7 @@ final class ServerRules {
     ///
     /// @param privileged `replication_user`
     static List<Lack> forPrimaryAddress(String privileged) {
-        String user = privileged.matches("[a-z_][a-z0-9_]*") ? privileged : '"' + privileged + '"';
+        String user = HbaRule.role(privileged);
         return List.of(
                 new Lack(
                         Place.ACCESS,
@@ -121,7 +120,6 @@ final class ServerRules {
     }
 
     private static String written(Lack rule) {
-        byte[] bytes = (rule.line() + MARK + rule.reason()).getBytes(StandardCharsets.UTF_8);
-        return new String(bytes, StandardCharsets.ISO_8859_1);
+        return HbaRule.bytes(rule.line() + MARK + rule.reason());
     }
 }

@@ -11,6 +11,9 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.hba.HbaFile;
+import org.pgwatchdog.replication.hba.HbaFile.Dialect;
+import org.pgwatchdog.replication.hba.HbaRule;
 
 class RuleConversionTest {
     private static final String CHECK_ROLE = "pgwatchdog_check_0123ab";
@@ -153,11 +156,15 @@ class RuleConversionTest {
     }
 
     static ServerAccess server(String text, boolean hasTls) throws IOException {
-        return new ServerAccess(rules(text), hasTls, List.of("postgres"), true);
+        return new ServerAccess(
+                HbaFile.parse(Dialect.POSTGRESQL, Path.of("hba"), text).rulesOrThrow(),
+                hasTls,
+                List.of("postgres"),
+                true);
     }
 
     static List<HbaRule> rules(String text) throws IOException {
-        return HbaFile.parse(Path.of("hba"), text);
+        return HbaFile.parse(Dialect.PGPOOL, Path.of("hba"), text).rulesOrThrow();
     }
 
     private static List<String> lines(RuleConversion conversion) throws IOException {

@@ -10,13 +10,14 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import org.pgwatchdog.bridge.conf.PgpoolConf;
-import org.pgwatchdog.daemon.access.HbaFile;
 import org.pgwatchdog.daemon.access.PoolRules;
 import org.pgwatchdog.daemon.access.ServerAccess;
 import org.pgwatchdog.daemon.access.WiderAccess;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.failover.ReplicationWiring;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.hba.HbaFile;
+import org.pgwatchdog.replication.hba.HbaFile.Dialect;
 
 /// `access-rules`: pool_hba.conf admits no remote client that the pg_hba.conf of this host refuses.
 record AccessRulesCheck(NodeSubject subject) {
@@ -46,7 +47,10 @@ record AccessRulesCheck(NodeSubject subject) {
     private static List<CheckFinding> compare(LocalServer server, Path file) {
         try {
             return okIfNone(
-                    WiderAccess.find(ServerAccess.of(server), HbaFile.read(file)).stream()
+                    WiderAccess.find(
+                                    ServerAccess.of(server),
+                                    HbaFile.read(Dialect.PGPOOL, file).rulesOrThrow())
+                            .stream()
                             .map(client -> warn(client, REMEDY))
                             .toList(),
                     "pool_hba.conf admits no further clients than pg_hba.conf, except where it says so");

@@ -1,8 +1,10 @@
-package org.pgwatchdog.daemon.access;
+package org.pgwatchdog.replication.hba;
 
 import java.math.BigInteger;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,7 +18,7 @@ public record HbaAddress(String text) {
     private record Network(BigInteger base, BigInteger mask, int length) {
         boolean contains(InetAddress address) {
             return address.getAddress().length == length
-                    && number(address).and(mask).equals(base.and(mask));
+                    && number(address.getAddress()).and(mask).equals(base.and(mask));
         }
     }
 
@@ -26,7 +28,7 @@ public record HbaAddress(String text) {
     }
 
     /// Whether only the local host can match.
-    boolean isLoopback() {
+    public boolean isLoopback() {
         return text.equals("localhost")
                 || text.equals("samehost")
                 || network()
@@ -36,8 +38,10 @@ public record HbaAddress(String text) {
                         .isPresent();
     }
 
+    /// Whether the client has one of these addresses.
+    ///
     /// @param client empty for an IPv4 address that no rule names in any way
-    Match match(Optional<InetAddress> client) {
+    public Match match(Optional<InetAddress> client) {
         Optional<Network> network = network();
         if (text.equals("all")) {
             return Match.YES;
@@ -46,15 +50,34 @@ public record HbaAddress(String text) {
             return Match.of(
                     network.filter(it -> it.length() == 4 && it.mask().signum() == 0).isPresent());
         }
-        return network.map(it -> Match.of(it.contains(client.get())))
-                .orElse(
-                        text.equals("localhost")
-                                ? Match.of(client.get().isLoopbackAddress())
-                                : Match.PERHAPS);
+        if (text.equals("localhost") && !client.get().isLoopbackAddress()) {
+            return Match.NO;
+        }
+        return network.map(it -> Match.of(it.contains(client.get()))).orElse(Match.PERHAPS);
+    }
+
+    /// The address without its mask; empty for a name or a keyword.
+    public Optional<InetAddress> base() {
+        return network().flatMap(it -> address(it.base(), it.length()));
+    }
+
+    /// The only address that matches; empty for a larger network, a name or a keyword.
+    public Optional<InetAddress> single() {
+        return network()
+                .filter(it -> it.mask().bitCount() == it.length() * Byte.SIZE)
+                .flatMap(_ -> base());
+    }
+
+    /// The text with the length of the prefix in place of a mask, unless the mask has gaps.
+    String normalized() {
+        return network()
+                .map(it -> text.replaceFirst(" .*", "/" + it.mask().bitCount()))
+                .filter(shorter -> new HbaAddress(shorter).network().equals(network()))
+                .orElse(text);
     }
 
     /// The first address of the network and the first one after it. The result of a login can change only at such an address.
-    List<InetAddress> boundaries() {
+    public List<InetAddress> boundaries() {
         return network().stream()
                 .flatMap(it -> {
                     BigInteger first = it.base().and(it.mask());
@@ -67,11 +90,11 @@ public record HbaAddress(String text) {
 
     private Optional<Network> network() {
         String[] parts = text.split("[/ ]", -1);
-        Optional<InetAddress> base = parts.length == 2 ? literal(parts[0]) : Optional.empty();
+        Optional<byte[]> base = parts.length == 2 ? literal(parts[0]) : Optional.empty();
         if (base.isEmpty()) {
             return Optional.empty();
         }
-        int length = base.get().getAddress().length;
+        int length = base.get().length;
         int bits = length * Byte.SIZE;
         Optional<BigInteger> mask =
                 text.contains(" ")
@@ -88,13 +111,21 @@ public record HbaAddress(String text) {
         return BigInteger.ONE.shiftLeft(count).subtract(BigInteger.ONE);
     }
 
-    private static BigInteger number(InetAddress address) {
-        return new BigInteger(1, address.getAddress());
+    private static BigInteger number(byte[] address) {
+        return new BigInteger(1, address);
     }
 
-    private static Optional<InetAddress> literal(String text) {
+    /// Parses as `getaddrinfo` does: a leading zero means octal, and an IPv4-mapped address remains an IPv6 address.
+    private static Optional<byte[]> literal(String text) {
         try {
-            return Optional.of(InetAddress.ofLiteral(text.replaceFirst("%.*", "")));
+            if (!text.contains(":")) {
+                return Optional.of(Inet4Address.ofPosixLiteral(text).getAddress());
+            }
+            byte[] bytes = InetAddress.ofLiteral(text.replaceFirst("%.*", "")).getAddress();
+            return Optional.of(
+                    bytes.length == 4
+                            ? ByteBuffer.allocate(16).putLong(0).putInt(0xffff).put(bytes).array()
+                            : bytes);
         } catch (IllegalArgumentException _) {
             return Optional.empty();
         }

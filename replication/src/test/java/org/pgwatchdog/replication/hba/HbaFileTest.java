@@ -1,4 +1,4 @@
-package org.pgwatchdog.daemon.access;
+package org.pgwatchdog.replication.hba;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.replication.hba.HbaFile.Dialect;
 
 class HbaFileTest {
     @TempDir Path directory;
@@ -64,8 +65,35 @@ class HbaFileTest {
         assertThatThrownBy(() -> lines("include pg_hba.conf")).hasMessageContaining("nested");
     }
 
+    @Test
+    void onlyPostgres14AndLaterContinueLines() {
+        String text = "# old \\\nhost all all all trust";
+        assertThat(HbaFile.rulesIn(Dialect.ofPostgres(14), text)).isEmpty();
+        assertThat(HbaFile.rulesIn(Dialect.ofPostgres(13), text)).hasSize(1);
+        assertThat(HbaFile.rulesIn(Dialect.PGPOOL, text)).hasSize(1);
+    }
+
+    @Test
+    void pgpoolHasNoIncludesAndNoGssEncryption() {
+        for (String line : List.of("include_if_exists more", "hostnogssenc all all all md5")) {
+            assertThatThrownBy(HbaFile.parse(Dialect.PGPOOL, directory, line)::rulesOrThrow)
+                    .hasMessageContaining("unknown connection type");
+        }
+    }
+
+    @Test
+    void readingIsLimited() throws IOException {
+        Files.writeString(directory.resolve("large"), "#".repeat(6 << 20));
+        assertThatThrownBy(() -> lines("include large\n".repeat(3)))
+                .hasMessageContaining("larger than");
+        assertThatThrownBy(() -> lines("include pg_hba.conf\n".repeat(20)))
+                .hasMessageContaining("nested");
+    }
+
     private List<String> lines(String text) throws IOException {
         Path file = Files.writeString(directory.resolve("pg_hba.conf"), text);
-        return HbaFile.read(file).stream().map(HbaRule::line).toList();
+        return HbaFile.read(Dialect.POSTGRESQL, file).rulesOrThrow().stream()
+                .map(HbaRule::line)
+                .toList();
     }
 }

@@ -1,9 +1,10 @@
-package org.pgwatchdog.daemon.access;
+package org.pgwatchdog.replication.hba;
 
-/// Whether a rule applies to a login.
-enum Match {
+/// Whether a rule applies to a login, or whether a file admits it.
+public enum Match {
     NO,
-    /// It depends on name resolution, on the host's interfaces, on the members of a role, or on a regular expression.
+    /// It depends on name resolution, on the host's interfaces, on the members of a role, on a regular expression, or on a
+    /// file that was not read.
     PERHAPS,
     YES;
 
