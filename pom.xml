@@ -339,9 +339,10 @@
       </build>
     </profile>
     <profile>
-      <!-- What ./test quick leaves out of the unit tests, by their times in the reports of surefire: whole daemons and
-           clusters, namespaces, native programs, databases, and what the simulator and the fuzzers play for long. -->
+      <!-- ./test quick omits the classes with the tag slow: those that run whole daemons, namespaces, native programs,
+           databases, long simulations or fuzzers. -->
       <id>quick</id>
+      <properties><test.excluded>night,slow</test.excluded></properties>
       <build>
         <!-- Error Prone takes most of the time of a build, so it is left out. In a directory of its own, so that a checked
              build never takes these classes for its own. ArchUnit recognizes tests by a path with target/test-classes. -->
@@ -360,113 +361,13 @@
             </configuration>
           </plugin>
         </plugins>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId>
-              <configuration>
-                <excludes>
-                  <exclude>**/*$*</exclude>
-                  <exclude>**/awsstandin/AwsCliTest.java</exclude>
-                  <exclude>**/awsstandin/Sdk*Test.java</exclude>
-                  <exclude>**/bridge/conf/ConfMutationTest.java</exclude>
-                  <exclude>**/bridge/engine/BridgeSimulationTest.java</exclude>
-                  <exclude>**/bridge/health/*Test.java</exclude>
-                  <exclude>**/bridge/ipc/WdCliTest.java</exclude>
-                  <exclude>**/bridge/pcp/ConvertedConfTest.java</exclude>
-                  <exclude>**/bridge/pcp/NativePgpoolTest.java</exclude>
-                  <exclude>**/bridge/pcp/PcpClientPatienceTest.java</exclude>
-                  <exclude>**/bridge/pcp/PcpServerLimitsTest.java</exclude>
-                  <exclude>**/bridge/pcp/StockToolsTest.java</exclude>
-                  <exclude>**/bridge/pool/PoolWatchTest.java</exclude>
-                  <exclude>**/command/OrphanReaperTest.java</exclude>
-                  <exclude>**/core/legacy/LegacyClusterTest.java</exclude>
-                  <exclude>**/daemon/*DaemonTest.java</exclude>
-                  <exclude>**/daemon/LegacyAmongNativesTest.java</exclude>
-                  <exclude>**/daemon/Notify*Test.java</exclude>
-                  <exclude>**/daemon/RetryingListenerTest.java</exclude>
-                  <exclude>**/daemon/StaleLeaderTest.java</exclude>
-                  <exclude>**/daemon/StartUpTest.java</exclude>
-                  <exclude>**/daemon/bridge/ClientGateTest.java</exclude>
-                  <exclude>**/daemon/cli/AwsProfileProcessTest.java</exclude>
-                  <exclude>**/daemon/cli/AwsS*Test.java</exclude>
-                  <exclude>**/daemon/cli/DoctorCommandTest.java</exclude>
-                  <exclude>**/daemon/cli/IamPolicy*Test.java</exclude>
-                  <exclude>**/daemon/cli/Setup*Test.java</exclude>
-                  <exclude>**/daemon/cli/StepProcessTest.java</exclude>
-                  <exclude>**/daemon/cli/SwitchoverCommandTest.java</exclude>
-                  <exclude>**/daemon/cli/VipCommandTest.java</exclude>
-                  <exclude>**/daemon/control/ControlSocketTest.java</exclude>
-                  <exclude>**/daemon/control/NotifySpoolTest.java</exclude>
-                  <exclude>**/daemon/demo/DemoPostgresTest.java</exclude>
-                  <exclude>**/daemon/doctor/DoctorTest.java</exclude>
-                  <exclude>**/daemon/drift/DriftWatchTest.java</exclude>
-                  <exclude>**/daemon/http/HttpEndpointTest.java</exclude>
-                  <exclude>**/daemon/loop/LegacyFlightsTest.java</exclude>
-                  <exclude>**/daemon/loop/SimulatedFlightsTest.java</exclude>
-                  <exclude>**/daemon/peer/HostilePeerTest.java</exclude>
-                  <exclude>**/daemon/peer/PeerMeshTest.java</exclude>
-                  <exclude>**/daemon/peer/TlsPeerTest.java</exclude>
-                  <exclude>**/daemon/reach/ClientLoginTest.java</exclude>
-                  <exclude>**/daemon/wiring/PrimaryAddressAtAwsTest.java</exclude>
-                  <exclude>**/database/PrimaryFence*Test.java</exclude>
-                  <exclude>**/database/ShutdownTest.java</exclude>
-                  <exclude>**/lifecheck/LifecheckTest.java</exclude>
-                  <exclude>**/lifecheck/probe/LocalProbesTest.java</exclude>
-                  <exclude>**/lifecheck/probe/QueryProbeTest.java</exclude>
-                  <exclude>**/replication/ArchiveBacklogTest.java</exclude>
-                  <exclude>**/replication/BaseBackupTest.java</exclude>
-                  <exclude>**/replication/ChangedSettingsTest.java</exclude>
-                  <exclude>**/replication/CommitSettingsTest.java</exclude>
-                  <exclude>**/replication/FailoverPriorityTest.java</exclude>
-                  <exclude>**/replication/FailoverTest.java</exclude>
-                  <exclude>**/replication/HostDrainTest.java</exclude>
-                  <exclude>**/replication/LossLimitTest.java</exclude>
-                  <exclude>**/replication/PrerequisitesTest.java</exclude>
-                  <exclude>**/replication/PrimaryComparisonTest.java</exclude>
-                  <exclude>**/replication/RestoredServerTest.java</exclude>
-                  <exclude>**/replication/RewindTest.java</exclude>
-                  <exclude>**/replication/RollingRestartTest.java</exclude>
-                  <exclude>**/replication/ServerReadinessTest.java</exclude>
-                  <exclude>**/replication/SessionDefaultsTest.java</exclude>
-                  <exclude>**/replication/SlowServersTest.java</exclude>
-                  <exclude>**/replication/SwitchoverTest.java</exclude>
-                  <exclude>**/replication/SynchronousReplicationTest.java</exclude>
-                  <exclude>**/replication/TroublesTest.java</exclude>
-                  <exclude>**/replication/VolumesTest.java</exclude>
-                  <exclude>**/session/FailureKindTest.java</exclude>
-                  <exclude>**/session/LoginLineTest.java</exclude>
-                  <exclude>**/session/ServerAddressesTest.java</exclude>
-                  <exclude>**/simulator/*Mutants*Test.java</exclude>
-                  <exclude>**/simulator/*SeedsTest.java</exclude>
-                  <exclude>**/simulator/ChangingConfigsTest.java</exclude>
-                  <exclude>**/simulator/ClockStepsTest.java</exclude>
-                  <exclude>**/simulator/DeterminismTest.java</exclude>
-                  <exclude>**/simulator/FencedPrimariesTest.java</exclude>
-                  <exclude>**/simulator/HandOversTest.java</exclude>
-                  <exclude>**/simulator/LateWritesTest.java</exclude>
-                  <exclude>**/simulator/LostGuardsTest.java</exclude>
-                  <exclude>**/simulator/MessageCacheTest.java</exclude>
-                  <exclude>**/simulator/NewClustersTest.java</exclude>
-                  <exclude>**/simulator/RestartsTest.java</exclude>
-                  <exclude>**/simulator/ShorterLeasesTest.java</exclude>
-                  <exclude>**/simulator/SuccessionTest.java</exclude>
-                  <exclude>**/simulator/replication/*Test.java</exclude>
-                  <exclude>**/vip/IfCommandScriptTest.java</exclude>
-                  <exclude>**/vip/VirtualIpInNamespaceTest.java</exclude>
-                  <exclude>**/vip/aws/Drift*Test.java</exclude>
-                  <exclude>**/vip/aws/LateAnswersTest.java</exclude>
-                  <exclude>**/vip/aws/ReplacedHostsTest.java</exclude>
-                  <exclude>**/vip/aws/StandInTest.java</exclude>
-                  <exclude>**/wire/fuzz/*Test.java</exclude>
-                  <exclude>**/wire/legacy/LegacyHostileInputTest.java</exclude>
-                  <exclude>**/wire/pcp/PcpVectorsTest.java</exclude>
-                </excludes>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
       </build>
+    </profile>
+    <profile>
+      <!-- The tests that -Dtest names run whatever their tags. This profile must follow quick to override it. -->
+      <id>named-tests</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><test.excluded>none</test.excluded></properties>
     </profile>
     <profile>
       <!-- Tests the classes of an earlier build and writes none, so that ./test can run several Mavens side by side. -->

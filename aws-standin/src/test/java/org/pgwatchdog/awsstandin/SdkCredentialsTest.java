@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.awsstandin.fault.FaultMatch;
 import org.pgwatchdog.awsstandin.sign.AccessKey;
@@ -28,6 +29,7 @@ import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.model.Credentials;
 
 /// Who may call, and what everyone else hears.
+@Tag("slow")
 class SdkCredentialsTest {
     private final AwsStandIn standIn = AwsStandIn.start(ThreeZones.builder().build());
 

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.awsstandin.fault.FaultMatch;
 import org.pgwatchdog.awsstandin.world.AvailabilityZone;
@@ -30,6 +31,7 @@ import software.amazon.awssdk.services.ec2.model.RouteState;
 import software.amazon.awssdk.services.ec2.model.RouteTable;
 
 /// EC2 as the AWS SDK for Java sees it.
+@Tag("slow")
 class SdkEc2Test {
     private final AwsStandIn standIn = AwsStandIn.start(ThreeZones.builder().build());
     private final Ec2Client ec2 = SdkClients.ec2(standIn, SdkClients.tester());

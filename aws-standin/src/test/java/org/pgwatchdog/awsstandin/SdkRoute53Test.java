@@ -11,6 +11,7 @@ import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.awsstandin.fault.FaultMatch;
 import org.pgwatchdog.awsstandin.fault.Throttles;
@@ -26,6 +27,7 @@ import software.amazon.awssdk.services.route53.model.ResourceRecordSet;
 import software.amazon.awssdk.services.route53.model.Route53Exception;
 
 /// Route 53 as the AWS SDK for Java sees it.
+@Tag("slow")
 class SdkRoute53Test {
     private static final String NAME = "db.example.internal.";
     private static final String TERM = "_wd.db.example.internal.";

@@ -8,9 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A process that a command has left behind, in a PID namespace whose process 1 is Java, as in a container.
+@Tag("slow")
 final class OrphanReaperTest {
     private static final List<String> CONTAINER =
             List.of("unshare", "--pid", "--fork", "--mount-proc", "--kill-child");

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.core.message.RecoveryPhase;
@@ -28,6 +29,7 @@ import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.session.testing.FreePorts;
 
 /// Whole nodes in this process, on loopback, with scripts for a virtual IP.
+@Tag("slow")
 class DaemonTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

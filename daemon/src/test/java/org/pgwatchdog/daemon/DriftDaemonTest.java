@@ -21,6 +21,7 @@ import java.util.OptionalInt;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.awsstandin.AwsStandIn;
@@ -33,6 +34,7 @@ import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.session.testing.FreePorts;
 
 /// A whole node whose virtual IP is led by a stand-in for AWS.
+@Tag("slow")
 class DriftDaemonTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String VPC = "vpc-0000000000000000a";

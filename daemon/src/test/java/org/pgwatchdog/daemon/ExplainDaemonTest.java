@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.core.event.Event;
@@ -25,6 +26,7 @@ import org.pgwatchdog.daemon.loop.Replay;
 import org.pgwatchdog.session.testing.FreePorts;
 
 /// What whole nodes on loopback tell of a takeover, keep of it, and record of it.
+@Tag("slow")
 class ExplainDaemonTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final ControlRequest LAST = new ControlRequest.Explain(1, false);

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.awsstandin.AwsStandIn;
@@ -24,6 +25,7 @@ import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.session.testing.FreePorts;
 
 /// Two nodes on instances of a stand-in for AWS, which announces their end.
+@Tag("slow")
 class HostEndingDaemonTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String VPC = "vpc-0000000000000000a";

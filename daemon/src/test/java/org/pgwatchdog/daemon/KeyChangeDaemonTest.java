@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.session.testing.FreePorts;
 
 /// `wd_authkey` of a running cluster is changed, by `change-key` or by reloads. No node loses another.
+@Tag("slow")
 class KeyChangeDaemonTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

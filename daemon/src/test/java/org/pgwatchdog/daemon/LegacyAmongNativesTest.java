@@ -17,6 +17,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.core.legacy.message.InterlockLock;
@@ -30,6 +31,7 @@ import org.pgwatchdog.daemon.legacy.ScriptedNative;
 import org.pgwatchdog.session.testing.FreePorts;
 
 /// One node of ours beside a scripted native, in the sequences of the captures.
+@Tag("slow")
 class LegacyAmongNativesTest {
     private static final int OURS = 0;
     private static final int NATIVE = 1;

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.daemon.control.ControlAnswer;
@@ -21,6 +22,7 @@ import org.pgwatchdog.daemon.loop.FlightFile;
 import org.pgwatchdog.daemon.loop.Replay;
 
 /// Whole nodes of the older generation: the first end-to-end path.
+@Tag("slow")
 class LegacyDaemonTest {
     /// `./test` accepts no repetition of a test that has failed with this description.
     private static final String ONE_HOLDER = "SAFETY: exactly one node has the virtual IP";

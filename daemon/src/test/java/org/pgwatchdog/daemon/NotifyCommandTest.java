@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import org.pgwatchdog.daemon.control.HookEvent;
 import org.pgwatchdog.daemon.control.HookNotice;
 
 /// From a line of pgpool.conf to what the daemon is told.
+@Tag("slow")
 class NotifyCommandTest {
     private static final HookPlaceholders FULL =
             new HookPlaceholders(

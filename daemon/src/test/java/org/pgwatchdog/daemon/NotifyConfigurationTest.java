@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -22,6 +23,7 @@ import org.pgwatchdog.daemon.control.ControlSocketPath;
 /// `packaging/notify.sh` finds the control socket where [DaemonPlace] finds it, or leaves that to Java.
 @ParameterizedClass
 @MethodSource("org.pgwatchdog.daemon.NotifyShell#all")
+@Tag("slow")
 class NotifyConfigurationTest {
     @Parameter private NotifyShell shell;
 

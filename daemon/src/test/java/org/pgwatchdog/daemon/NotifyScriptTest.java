@@ -29,6 +29,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -46,6 +47,7 @@ import org.pgwatchdog.daemon.control.NotifySpool;
 /// [NotifyCommand] does, or leaves it to Java.
 @ParameterizedClass
 @MethodSource("org.pgwatchdog.daemon.NotifyShell#all")
+@Tag("slow")
 class NotifyScriptTest {
     @Parameter private NotifyShell shell;
 

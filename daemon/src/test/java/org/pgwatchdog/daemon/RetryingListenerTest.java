@@ -8,11 +8,13 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.daemon.status.NoticeLog;
 
+@Tag("slow")
 final class RetryingListenerTest {
     private final EventHistory history = new EventHistory(InstantSource.system());
     private final AtomicBoolean taken = new AtomicBoolean(true);

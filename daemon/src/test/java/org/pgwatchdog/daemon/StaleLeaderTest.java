@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.awsstandin.AwsStandIn;
 import org.pgwatchdog.awsstandin.fault.FaultEffect;
@@ -38,6 +39,7 @@ import org.pgwatchdog.vip.drift.Stand;
 /// A leader's change of the route is on its way while another takes over, and AWS carries it out after the
 /// successor's. Two nodes take turns, each with what raises, drops and watches the virtual IP in a real
 /// node, the real SDK and the stand-in for AWS; only who leads is the test's word.
+@Tag("slow")
 class StaleLeaderTest {
     private static final int RUNS = 100;
     private static final Duration LIMIT = Duration.ofSeconds(30);

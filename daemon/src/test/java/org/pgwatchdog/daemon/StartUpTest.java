@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.session.testing.FreePorts;
 
 /// What the daemon must not do before it is ready, because a host that comes back is missed that long.
+@Tag("slow")
 final class StartUpTest {
     @TempDir Path directory;
 

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.daemon.control.ControlClient;
@@ -22,6 +23,7 @@ import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.session.testing.FreePorts;
 
 /// Two nodes on loopback; the leader's heartbeats take a way that the test can cut.
+@Tag("slow")
 class SuspicionDaemonTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -16,6 +16,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.pgwatchdog.command.Account;
 import org.pgwatchdog.session.testing.PostgresServer;
 
 /// What `primary-fence.sh` does without a pgwatchdog.
+@Tag("slow")
 class PrimaryFenceScriptTest {
     private static final long SECOND = 1_000_000_000L;
 

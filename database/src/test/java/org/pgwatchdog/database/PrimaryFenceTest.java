@@ -24,11 +24,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.session.testing.PostgresServer;
 
 /// The fence of a real PostgreSQL.
+@Tag("slow")
 class PrimaryFenceTest {
     private static final int SESSIONS = 50;
     private static final String WRITER = "writer";

@@ -7,9 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Real servers whose fast shutdown would never finish.
+@Tag("slow")
 class ShutdownTest {
     private static final Duration LIMIT = Duration.ofMinutes(1);
 

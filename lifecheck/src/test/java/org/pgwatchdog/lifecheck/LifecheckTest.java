@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.core.model.LifecheckStatus;
@@ -37,6 +38,7 @@ import org.pgwatchdog.wire.heartbeat.HeartbeatCodec;
 import org.pgwatchdog.wire.heartbeat.HeartbeatLayout;
 
 /// The whole life check on loopback, driven by its own threads.
+@Tag("slow")
 class LifecheckTest {
     private static final PeerAuthentication KEY =
             new PeerAuthentication(WatchdogKey.of("specKey123"), AuthMethod.HMAC_SHA256);

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.session.testing.PostgresServer;
 
 /// What each way to fail says of the server, with both ways to log in.
+@Tag("slow")
 class FailureKindTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final String MD5 = "md500000000000000000000000000000000";

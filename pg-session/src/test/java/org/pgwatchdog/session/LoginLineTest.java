@@ -24,6 +24,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.session.testing.Forwarder;
 import org.pgwatchdog.session.testing.PostgresServer;
 
+@Tag("slow")
 class LoginLineTest {
     private static final String NAME = "login_line_test";
     private static final Duration LIMIT = Duration.ofSeconds(10);

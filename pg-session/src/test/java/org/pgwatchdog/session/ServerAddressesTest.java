@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.session.ServerAddresses.Unreached;
 
 /// A name with two addresses of this host. At the first nobody answers, as behind a firewall that drops packets.
+@Tag("slow")
 class ServerAddressesTest {
     private static final Duration LIMIT = Duration.ofSeconds(4);
 

@@ -8,6 +8,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -16,6 +17,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 
 /// A real primary whose archive is unreachable is replaced. The test calls [ArchiveBacklog] itself, without any keeper.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ArchiveBacklogTest {
     private static final String COPY = "test ! -f ../archive/%f && cp %p ../archive/%f";
     private static final String ARCHIVING = "archive_mode = on\narchive_command = '" + COPY + "'";

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -14,6 +15,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 
 /// New base backups of a real primary with synchronous replication.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class BaseBackupTest {
     private static final String WAITING =
             "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";

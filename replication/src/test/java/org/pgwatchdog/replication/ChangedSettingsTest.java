@@ -3,6 +3,7 @@ package org.pgwatchdog.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -13,6 +14,7 @@ import org.pgwatchdog.replication.rules.Trouble.Code;
 
 /// Real servers whose settings have been changed: the forecast names each problem, and the failover works all the same.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class ChangedSettingsTest {
     @Test
     void maxConnectionsIsRaisedOnThePrimaryOnlyAndThenLowered() throws Exception {

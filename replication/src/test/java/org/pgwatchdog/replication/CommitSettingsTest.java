@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -15,6 +16,7 @@ import org.pgwatchdog.session.SessionException;
 
 /// What a real primary reports about the settings that weaken its commits.
 @Execution(ExecutionMode.SAME_THREAD)
+@Tag("slow")
 class CommitSettingsTest {
     private static Trio trio;
     private static StatusQueries queries;

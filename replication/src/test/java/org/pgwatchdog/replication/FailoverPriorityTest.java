@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -13,6 +14,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 
 /// Real servers, of which backend 1 has the failover priority 0.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class FailoverPriorityTest {
     @Test
     void delayedStandbyIsNeitherSynchronousNorPromotedButGivesItsWal() throws Exception {

@@ -3,6 +3,7 @@ package org.pgwatchdog.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -11,6 +12,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 
 /// Promotions of real servers, and what becomes of the others.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class FailoverTest {
     @Test
     void successorGetsWhatAnotherStandbyHasAndTheOldPrimaryIsRewound() throws Exception {

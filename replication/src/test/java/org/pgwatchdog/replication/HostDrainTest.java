@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -15,6 +16,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 
 /// Real servers whose hosts are about to shut down.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class HostDrainTest {
     private static final Order LEAVE = Order.of(Order.Kind.LEAVE, -1);
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -15,6 +16,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 
 /// A failover of real servers loses neither committed rows to a stray timeline nor more WAL than the limit.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class LossLimitTest {
     @Test
     void standbyThatWasPromotedByMistakeNeverWins() throws Exception {

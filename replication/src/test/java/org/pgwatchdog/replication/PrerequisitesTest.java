@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.replication.ServerProfile.Source;
 
 /// Questions that share one run of `psql` get the same answers as separate ones.
+@Tag("slow")
 class PrerequisitesTest {
     @Test
     void eachLackOfTheRoleIsFound() throws Exception {

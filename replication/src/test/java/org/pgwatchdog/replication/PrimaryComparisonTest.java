@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Compares real servers, with the privileges that `setup` gives to `replication_user`.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class PrimaryComparisonTest {
     @Test
     void equalServersDoNotDifferBeforeOrAfterTheBaseBackup() throws Exception {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -19,6 +20,7 @@ import org.pgwatchdog.session.testing.FreePorts;
 
 /// Real servers that go back in time or are copied, with `replication_synchronous`.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class RestoredServerTest {
     private static Trio formed(int confirmations) throws Exception {
         Trio trio = new Trio();

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -21,6 +22,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 
 /// Rewinds of real servers, in the states and with the files that they have in production.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class RewindTest {
     private static final String ARCHIVE =
             """

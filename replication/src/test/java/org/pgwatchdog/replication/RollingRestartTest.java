@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -14,6 +15,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 
 /// Real servers that get new settings, and that have a logical replication slot for some time.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class RollingRestartTest {
     private final List<String> progress = new ArrayList<>();
 

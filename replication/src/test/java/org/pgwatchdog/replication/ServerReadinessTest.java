@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.HostFinding.Result;
@@ -13,6 +14,7 @@ import org.pgwatchdog.replication.rules.HostFinding.Step;
 import org.pgwatchdog.replication.rules.Trouble.Code;
 
 /// The readiness checks on real servers.
+@Tag("slow")
 final class ServerReadinessTest {
     private static final ClusterView VIEW = new ClusterView(true, false, 0, Set.of(0, 1, 2));
     private static final ServerReadiness.Clients CLIENTS =

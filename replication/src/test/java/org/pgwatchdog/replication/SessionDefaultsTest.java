@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /// Real servers whose defaults for sessions would break the queries of pgwatchdog.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class SessionDefaultsTest {
     /// @param imposed the operator's default
     /// @param expected the value in a session of pgwatchdog

@@ -2,6 +2,7 @@ package org.pgwatchdog.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -10,6 +11,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 
 /// Real servers that are suspended in part or completely.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class SlowServersTest {
     private static final String POSTMASTER = "$(head -n 1 d0/postmaster.pid)";
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Evidence;
@@ -15,6 +16,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Trouble.Code;
 
 /// A switchover of real servers, with given results of the readiness checks.
+@Tag("slow")
 final class SwitchoverTest {
     private record Given(Evidence last, Evidence recent, Evidence fresh)
             implements EvidenceSource {}

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -14,6 +15,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 
 /// Real servers with `replication_synchronous`.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class SynchronousReplicationTest {
     private static final String SETTING = "SHOW synchronous_standby_names";
 

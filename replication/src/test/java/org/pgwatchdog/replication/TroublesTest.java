@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -14,6 +15,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 
 /// Real standbys that cannot follow: each is left as it is, named with its remedy, and the remedy works.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class TroublesTest {
     private static final String LITTLE_LOG = "min_wal_size = 2MB\nmax_wal_size = 2MB";
 

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.Objects;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Base backups and rewinds of real servers whose WAL and tablespaces are outside the data directory. Mount points need
 /// root, and are left to `StorageLayoutIT`.
+@Tag("slow")
 class VolumesTest {
     /// The names and contents of the old files of server 1.
     private static final String OLD_FILES =

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.rules.SafetyRules;
 
 /// Rules that only matter where nodes with different settings live together.
+@Tag("slow")
 final class ChangingConfigsTest {
     /// Where the mutant shows.
     private static final long FIRST_SEED = 36;

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Wall clocks that are set while a cluster runs.
+@Tag("slow")
 final class ClockStepsTest {
     /// Only a process that starts reads its wall clock; in these profiles none does after the beginning.
     @ParameterizedTest

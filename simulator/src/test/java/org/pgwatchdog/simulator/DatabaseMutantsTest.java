@@ -7,6 +7,7 @@ import static org.pgwatchdog.simulator.MutantsTest.mutant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
@@ -19,6 +20,7 @@ import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.core.rules.SafetyRules;
 
 /// Nodes that break one rule of database events must be caught, each within a few seeds.
+@Tag("slow")
 final class DatabaseMutantsTest {
     @Test
     void aLeaderThatForgetsWhatIsUnderWayIsCaught() {

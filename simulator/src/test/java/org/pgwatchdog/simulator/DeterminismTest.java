@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pgwatchdog.simulator.Profile.Trait;
 
 /// The simulator must repeat itself, or a failing seed is worth nothing.
+@Tag("slow")
 final class DeterminismTest {
     @ParameterizedTest
     @EnumSource

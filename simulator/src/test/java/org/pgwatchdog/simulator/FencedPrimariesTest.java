@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,6 +16,7 @@ import org.pgwatchdog.core.rules.SafetyRules;
 
 /// Whatever happens to databases, hosts, leaders and the network: two databases never accept writes at the same time, and
 /// afterwards the right one does.
+@Tag("slow")
 final class FencedPrimariesTest {
     /// Faults that need three things at once show in one seed of some hundreds, so `./test night` runs thousands.
     private static final int SEEDS = Integer.getInteger("primaries.seeds", 25);

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Hand-overs in which something happens to one of the nodes: two hosts have the address only as the two have agreed, and
 /// never three.
+@Tag("slow")
 final class HandOversTest {
     private static final int SEEDS = 40;
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Changes of route tables that take effect after their node has let go.
+@Tag("slow")
 final class LateWritesTest {
     private static final int SEEDS_MAX = 100;
 

@@ -6,10 +6,12 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /// Each rule of leases and votes is needed: a cluster in which it is broken is caught within some seeds.
+@Tag("slow")
 final class LeaseMutantsTest {
     private static final int SEEDS_MAX = 150;
 

@@ -8,11 +8,13 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.effect.NoticeCode;
 
 /// Clusters of the older generation in trouble. More: `pgwatchdog simulate --profile legacy`, or
 /// `-Dsimulator.legacySeeds=10000`.
+@Tag("slow")
 final class LegacySeedsTest {
     private static final int SEEDS = Integer.getInteger("simulator.legacySeeds", 25);
     private static final int HARSH_SEEDS = Integer.getInteger("simulator.harshSeeds", 10);

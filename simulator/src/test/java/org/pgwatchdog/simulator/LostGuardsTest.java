@@ -2,9 +2,11 @@ package org.pgwatchdog.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Leaders that are killed together with the guard of their address: never two hosts with it, whatever lives on them.
+@Tag("slow")
 final class LostGuardsTest {
     private static final int SEEDS = 40;
 

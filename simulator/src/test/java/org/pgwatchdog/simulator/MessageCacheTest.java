@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.pgwatchdog.core.effect.Effect;
@@ -15,6 +16,7 @@ import org.pgwatchdog.wire.peer.PeerMessageCodec;
 
 /// What receivers get without reading must be what they would have read: of everything that nodes say to
 /// each other in some runs, each process with a phrasebook of its own.
+@Tag("slow")
 final class MessageCacheTest {
     private final PeerMessageCodec codec = new PeerMessageCodec(PeerAuthentication.DISABLED);
     private final List<String> differences = new ArrayList<>();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.event.Event;
@@ -21,6 +22,7 @@ import org.pgwatchdog.core.model.WatchdogState;
 
 /// Deliberately broken nodes must be caught, each within a few seeds; a checker that cannot fail proves
 /// nothing.
+@Tag("slow")
 final class MutantsTest {
     private static final int SEEDS_MAX = 80;
 

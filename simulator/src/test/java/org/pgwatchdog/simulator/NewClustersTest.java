@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.rules.SafetyRules;
 
 /// Clusters whose nodes start for the first time, one after the other.
+@Tag("slow")
 final class NewClustersTest {
     private static final int SEEDS = 40;
 

@@ -6,11 +6,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.effect.NoticeCode;
 
 /// Restarts of the leader's process: the address stays where it is, and whatever happens meanwhile, no other host has
 /// it too.
+@Tag("slow")
 final class RestartsTest {
     private static final int SEEDS = 40;
     private static final int CALM_SEEDS = 8;

@@ -13,11 +13,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.pgwatchdog.core.effect.NoticeCode;
 
 /// A hundred clusters in trouble. More: `pgwatchdog simulate`, or `-Dsimulator.seeds=10000`.
+@Tag("slow")
 final class SeedsTest {
     private static final long FIRST_SEED = 0;
     private static final int SEEDS = Integer.getInteger("simulator.seeds", 100);

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
@@ -16,6 +17,7 @@ import org.pgwatchdog.core.model.VoteRecord;
 import org.pgwatchdog.core.rules.SafetyRules;
 
 /// Each rule of the witness store is needed: a cluster in which it is broken is caught within some seeds.
+@Tag("slow")
 final class WitnessMutantsTest {
     private static final int SEEDS_MAX = 2000;
 

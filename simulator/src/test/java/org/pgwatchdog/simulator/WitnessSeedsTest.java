@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.EnumSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.core.effect.NoticeCode;
 
 /// Two nodes and a witness store keep the promises of three nodes, whatever happens to any of them.
+@Tag("slow")
 final class WitnessSeedsTest {
     private static final int SEEDS = Integer.getInteger("simulator.seeds", 100);
 

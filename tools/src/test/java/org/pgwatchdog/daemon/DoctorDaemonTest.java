@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.daemon.control.ControlAnswer;
@@ -19,6 +20,7 @@ import org.pgwatchdog.daemon.doctor.DaemonChecks;
 import org.pgwatchdog.session.testing.FreePorts;
 
 /// A running service finds the tools, and makes the checks of `doctor` with them.
+@Tag("slow")
 final class DoctorDaemonTest {
     @TempDir Path directory;
 

@@ -1,11 +1,13 @@
 package org.pgwatchdog.vip;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The virtual IP on real interfaces of a private network.
+@Tag("slow")
 class VirtualIpInNamespaceTest {
     @ParameterizedTest
     @EnumSource(NamespaceCases.Case.class)

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
@@ -22,6 +23,7 @@ import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.daemon.status.NoticeLog;
 
 /// Real commands, and a pgpool whose clients the test counts.
+@Tag("slow")
 class ClientGateTest {
     private static final Duration PLENTY = Duration.ofSeconds(60);
     private static final Duration SHORT = Duration.ofSeconds(2);

@@ -30,6 +30,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.bridge.hook.HookNode;
 import org.pgwatchdog.bridge.hook.HookPlaceholders;
 
+@Tag("slow")
 class ControlSocketTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
 

@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.pgwatchdog.bridge.hook.HookNode;
 import org.pgwatchdog.bridge.hook.HookPlaceholders;
 
 /// The daemon's side of the spool directory, with files that the test lays there.
+@Tag("slow")
 class NotifySpoolTest {
     @TempDir Path directory;
 

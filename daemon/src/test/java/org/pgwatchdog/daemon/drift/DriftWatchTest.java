@@ -13,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.HistoryEntry;
@@ -31,6 +32,7 @@ import org.pgwatchdog.vip.drift.MonitorKind;
 import org.pgwatchdog.vip.drift.Stand;
 import org.pgwatchdog.vip.drift.VipMonitor;
 
+@Tag("slow")
 class DriftWatchTest {
     private static final Stand HOLDING = new Stand.Holding(1, true);
 

@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pgwatchdog.simulator.LegacySimulation;
 
 /// [SimulatedFlightsTest] for the cores for Pgpool-II 3.3 and 3.4.
+@Tag("slow")
 class LegacyFlightsTest {
     @TempDir Path directory;
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,7 @@ import org.pgwatchdog.simulator.SimulationOptions;
 
 /// Dumps of simulated nodes in all kinds of trouble, most of whose steps are forgotten, replay from their
 /// checkpoints: whatever state a core is in, it can be written down and gone on from.
+@Tag("slow")
 class SimulatedFlightsTest {
     @TempDir Path directory;
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PeerMessage;
@@ -14,6 +15,7 @@ import org.pgwatchdog.session.testing.FreePorts;
 import org.pgwatchdog.wire.peer.PeerPacket;
 
 /// Bad connections on loopback: each fails alone.
+@Tag("slow")
 class HostilePeerTest extends MeshFixture {
     @Test
     void wrongKeyIsAnsweredWithRejectAndClosed() throws Exception {

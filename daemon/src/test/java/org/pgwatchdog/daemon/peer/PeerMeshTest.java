@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.event.LinkSide;
@@ -16,6 +17,7 @@ import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.daemon.Samples;
 
 /// Peer connections on loopback: what reaches the core.
+@Tag("slow")
 class PeerMeshTest extends MeshFixture {
     @Test
     void twoMeshesIntroduceThemselvesAndTalkBothWays() throws Exception {

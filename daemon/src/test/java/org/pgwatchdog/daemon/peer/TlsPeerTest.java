@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.bridge.conf.PeerTlsMode;
 import org.pgwatchdog.core.event.Event;
@@ -18,6 +19,7 @@ import org.pgwatchdog.daemon.Samples;
 import org.pgwatchdog.wire.auth.WatchdogKey;
 
 /// Two pgwatchdog nodes, with a relay between them that records, alters or diverts what node 0 sends.
+@Tag("slow")
 class TlsPeerTest extends MeshFixture {
     private final ByteArrayOutputStream recorded = new ByteArrayOutputStream();
     private volatile boolean alters;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.daemon.status.ClientService;
 import org.pgwatchdog.daemon.status.ClientService.State;
@@ -13,6 +14,7 @@ import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.testing.Forwarder;
 import org.pgwatchdog.session.testing.PostgresServer;
 
+@Tag("slow")
 class ClientLoginTest {
     @Test
     void onlyAPrimaryThatCanCommitCountsAsService() throws Exception {

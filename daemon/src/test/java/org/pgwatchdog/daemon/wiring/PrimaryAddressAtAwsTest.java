@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.awsstandin.AwsStandIn;
@@ -26,6 +27,7 @@ import org.pgwatchdog.vip.VirtualIp;
 
 /// With each AWS method, the virtual IP and the primary address can be on one host, and either can move without the other.
 /// AWS is a stand-in, and no address is put on this machine.
+@Tag("slow")
 final class PrimaryAddressAtAwsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String VPC = "vpc-0000000000000000a";

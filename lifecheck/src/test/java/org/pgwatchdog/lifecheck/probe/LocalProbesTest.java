@@ -15,6 +15,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.pgwatchdog.lifecheck.TrustedServerSettings;
 import org.pgwatchdog.lifecheck.detect.PortSight;
 import org.pgwatchdog.lifecheck.detect.ProcessSight;
 
+@Tag("slow")
 class LocalProbesTest {
     private static final Duration LIMIT = Duration.ofMillis(300);
 

@@ -15,6 +15,7 @@ import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.pgwatchdog.lifecheck.QuerySettings;
 import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.testing.PostgresServer;
 
+@Tag("slow")
 class QueryProbeTest {
     private static final Duration LIMIT = Duration.ofSeconds(2);
 

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Damaged configurations end in settings or in problems, never in an exception.
+@Tag("slow")
 class ConfMutationTest {
     private static final int MUTATIONS = 12;
     private static final byte[][] PIECES = {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -13,6 +14,7 @@ import org.pgwatchdog.core.model.BackendStatuses;
 
 /// Whole clusters of engines in virtual time: whatever happened, all agree in the end. One more seed:
 /// `-Dbridge.seed=…`; more of them: `-Dbridge.seeds=…`.
+@Tag("slow")
 final class BridgeSimulationTest {
     /// Actions of one engine in one second of virtual time; the busiest seconds seen have half.
     private static final int ACTIONS_PER_SECOND_MAX = 60;

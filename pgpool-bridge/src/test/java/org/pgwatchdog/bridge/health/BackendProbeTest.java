@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.pgwatchdog.bridge.engine.BackendRole;
@@ -21,6 +22,7 @@ import org.pgwatchdog.session.FailureKind;
 import org.pgwatchdog.session.testing.PostgresServer;
 
 @Timeout(120)
+@Tag("slow")
 class BackendProbeTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final Duration SHORT = Duration.ofMillis(500);

@@ -13,11 +13,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.pgwatchdog.session.testing.PostgresServer;
 
 @Timeout(120)
+@Tag("slow")
 class HealthCheckTest {
     private static final Login TRUSTED = Targets.login("trusting", "", "postgres");
     private static final String SESSION = BackendWatch.SESSION_NAME;

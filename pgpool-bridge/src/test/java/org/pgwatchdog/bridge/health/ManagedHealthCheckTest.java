@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.pgwatchdog.session.testing.PostgresServer;
 
 /// The health check of a cluster with managed replication, against a real server.
 @Timeout(120)
+@Tag("slow")
 class ManagedHealthCheckTest {
     private static final Duration SOON = Duration.ofSeconds(45);
     private static final Duration LOGIN_MAX = Duration.ofSeconds(12);

@@ -8,12 +8,14 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pgwatchdog.bridge.engine.BackendRole;
 
 /// `verify_backend_node_status` and `find_primary_node` of pgpool_main.c, row by row.
+@Tag("slow")
 class PrimaryVerdictTest {
     private static final int PORT = 5000;
 

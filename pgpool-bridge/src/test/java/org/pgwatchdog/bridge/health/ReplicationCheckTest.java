@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.pgwatchdog.bridge.engine.BackendRole;
@@ -27,6 +28,7 @@ import org.pgwatchdog.session.testing.PostgresServer;
 
 /// With a real primary and standby.
 @Timeout(120)
+@Tag("slow")
 class ReplicationCheckTest {
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final Duration LIMIT = Duration.ofSeconds(3);

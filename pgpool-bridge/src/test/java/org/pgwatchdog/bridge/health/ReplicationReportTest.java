@@ -7,11 +7,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.pgwatchdog.bridge.engine.BackendRole;
 
+@Tag("slow")
 class ReplicationReportTest {
     private static final List<BackendTarget> TARGETS =
             List.of(

@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.pgwatchdog.bridge.engine.BackendRole;
@@ -19,6 +20,7 @@ import org.pgwatchdog.session.FailureKind;
 import org.pgwatchdog.session.testing.PostgresServer;
 
 @Timeout(60)
+@Tag("slow")
 class RoleSurveyTest {
     private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final int CANCEL_OR_TLS = 8;

@@ -3,8 +3,10 @@ package org.pgwatchdog.bridge.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class WalReceiverTest {
     private static final HealthCheckTimes TIMES =
             new HealthCheckTimes(

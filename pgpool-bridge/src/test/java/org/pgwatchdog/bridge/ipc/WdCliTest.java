@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.core.message.IpcRequest;
@@ -21,6 +22,7 @@ import org.pgwatchdog.wire.auth.WatchdogKey;
 import org.pgwatchdog.wire.ipc.IpcAuthentication;
 
 /// The stock `wd_cli` against our server (protocol v4, 16.8). Needs the package pgpool2.
+@Tag("slow")
 class WdCliTest {
     private static final Path WD_CLI = Path.of("/usr/sbin/wd_cli");
     private static final String KEY = "specKey123";

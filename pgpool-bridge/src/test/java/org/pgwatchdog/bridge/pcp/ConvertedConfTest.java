@@ -9,12 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.bridge.conf.ConfConversion;
 import org.pgwatchdog.bridge.conf.ConversionResult;
 import org.pgwatchdog.session.testing.FreePorts;
 
 /// A configuration of 3.4, converted, started by a real Pgpool-II 4.3 with its own watchdog.
+@Tag("slow")
 class ConvertedConfTest {
     private final int port = FreePorts.next();
     private final int wdPort = FreePorts.next();

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.core.model.BackendState;
 import org.pgwatchdog.wire.pcp.PcpHealthStatistics;
@@ -20,6 +21,7 @@ import org.pgwatchdog.wire.pcp.PcpRequest;
 
 /// The client against Pgpool-II 4.3 with a PostgreSQL primary and standby. Needs the Debian packages
 /// pgpool2 and postgresql-15.
+@Tag("slow")
 class NativePgpoolTest {
     private static final PcpOutcome<PcpAccepted> ACCEPTED =
             new PcpOutcome.Done<>(new PcpAccepted());

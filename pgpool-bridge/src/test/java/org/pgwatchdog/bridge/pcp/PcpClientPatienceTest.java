@@ -11,9 +11,11 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The client's patience: whatever a server does, a call ends in time.
+@Tag("slow")
 class PcpClientPatienceTest extends PcpClientScene {
     /// Long enough for a busy machine to reach the step at which the server stops answering.
     private static final Duration SHORT = Duration.ofMillis(2500);

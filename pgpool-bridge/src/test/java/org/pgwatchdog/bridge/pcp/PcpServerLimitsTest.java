@@ -13,10 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;
 import java.util.logging.Logger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.bridge.pcp.PcpDesk.Reply;
 
 /// The server's limits: what clients and the desk do wrong costs one session and nothing else.
+@Tag("slow")
 class PcpServerLimitsTest extends PcpServerScene {
     /// The limits also apply to the login, which must succeed on a busy machine.
     private static final Duration SHORT = Duration.ofSeconds(3);

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.bridge.pcp.PcpDesk.Reply;
 import org.pgwatchdog.wire.pcp.PcpAuthentication;
@@ -21,6 +22,7 @@ import org.pgwatchdog.wire.pcp.PcpNode;
 
 /// The stock tools of Pgpool-II 4.3 against our server, and what they print. Needs the Debian package
 /// pgpool2.
+@Tag("slow")
 class StockToolsTest {
     private final HandMadeDesk desk = new HandMadeDesk();
     private Path directory;

@@ -7,11 +7,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.bridge.engine.PoolChange;
 import org.pgwatchdog.bridge.engine.PoolView;
 
 /// Each query is several lines in pgpool's log, so one that nothing has happened to is seldom asked.
+@Tag("slow")
 final class PoolWatchTest {
     private static final PoolView.Backend PRIMARY = new PoolView.Backend(true, true, true);
     private static final PoolView.Backend LOST = new PoolView.Backend(true, false, true);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.RecordCopy;
@@ -13,6 +14,7 @@ import org.pgwatchdog.simulator.replication.SimPostgres.Backup;
 
 /// Each scenario keeps all promises in the joint simulation, and breaks one if its rule is removed. A is the first primary,
 /// and B and C are its standbys. Times are milliseconds.
+@Tag("slow")
 final class JointScenariosTest {
     private static final long SEED = Long.getLong("joint.seed", 0);
 

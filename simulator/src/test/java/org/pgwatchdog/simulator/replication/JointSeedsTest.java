@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The real core, bridge engine and replication rules together lose no acknowledged commit and recover without an operator.
+@Tag("slow")
 final class JointSeedsTest {
     private static final int SEEDS = Integer.getInteger("joint.seeds", 30);
     private static final int MUTANT_SEEDS_MAX = 400;

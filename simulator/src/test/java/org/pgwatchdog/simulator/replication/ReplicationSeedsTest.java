@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The rules of replication keep their promises in many worlds, and break one if a rule is taken out.
+@Tag("slow")
 final class ReplicationSeedsTest {
     private static final int SEEDS = Integer.getInteger("replication.seeds", 300);
     private static final int MUTANT_SEEDS_MAX = 600;

@@ -23,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.vip.aws.api.ApiResult;
@@ -30,6 +31,7 @@ import org.pgwatchdog.vip.aws.imds.InstanceMetadata;
 
 /// Commands of somebody who has logged in by `aws sso login`, as programs with an environment and a home of
 /// their own.
+@Tag("slow")
 class AwsProfileProcessTest {
     private static final int SECONDS_MAX = 120;
 

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.InetAddress;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// The exit codes and messages of the single steps, one row of [AwsStepRows] for each.
+@Tag("slow")
 class AwsStepCommandsTest {
     /// Loads the SDK, which takes longer than the short timeouts below.
     @BeforeAll

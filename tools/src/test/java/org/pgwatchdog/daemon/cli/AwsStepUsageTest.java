@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.pgwatchdog.vip.aws.StepReport;
 import picocli.CommandLine;
 
 /// How the single steps are called, and how they answer whatever AWS says.
+@Tag("slow")
 class AwsStepUsageTest {
     @TempDir Path directory;
 

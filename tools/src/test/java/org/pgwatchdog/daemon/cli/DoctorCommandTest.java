@@ -12,12 +12,14 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.daemon.control.ControlSocketPath;
 import org.pgwatchdog.daemon.doctor.check.Result;
 import org.pgwatchdog.session.testing.FreePorts;
 
+@Tag("slow")
 class DoctorCommandTest {
     @TempDir Path directory;
 

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// The least policies, word for word: `src/test/resources/iam-policy/NAME.json`. After a change on purpose
 /// they are written anew with `-Diam-policy.rewrite=true`, and read before they are committed.
+@Tag("slow")
 class IamPolicyCommandTest {
     private static final Path GOLDEN = Path.of("src/test/resources/iam-policy");
     private static final String TABLES =

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.pgwatchdog.awsstandin.fault.FaultMatch;
 import org.pgwatchdog.daemon.doctor.ExaminedNode;
 
 /// The printed policy beside what the doctor really asks of AWS, as the stand-in has logged it.
+@Tag("slow")
 class IamPolicyForDoctorTest {
     /// AWS answers the first to everybody who signs. The second is no call: whoever asks for the page `/`
     /// of EC2 learns its clock, and that it can be reached.

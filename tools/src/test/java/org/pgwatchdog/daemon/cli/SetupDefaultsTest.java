@@ -14,10 +14,12 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What `setup` chooses for a new cluster, and only for a new one.
+@Tag("slow")
 class SetupDefaultsTest {
     private static final String MODE = "backend_clustering_mode = 'streaming_replication'\n";
     private static final String PACKAGED_RULES =

@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -21,6 +22,7 @@ import org.pgwatchdog.daemon.failover.DerivedLogins;
 import org.pgwatchdog.wire.auth.AuthMethod;
 
 /// What `setup` does with the cluster's key, and with the roles and passwords that are derived from it.
+@Tag("slow")
 class SetupKeyAndRolesTest {
     private static final String KEY = "the key of all three hosts";
     private static final String OTHER_KEY = "a key with a typing error";

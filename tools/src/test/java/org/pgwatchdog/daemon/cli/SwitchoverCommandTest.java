@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.daemon.control.ControlAnswer;
@@ -26,6 +27,7 @@ import org.pgwatchdog.daemon.control.ControlSocketPath;
 import picocli.CommandLine;
 
 /// What `switchover` says of the new leader, node 1, is what that node has told. The daemon is node 0.
+@Tag("slow")
 class SwitchoverCommandTest {
     @TempDir Path directory;
 

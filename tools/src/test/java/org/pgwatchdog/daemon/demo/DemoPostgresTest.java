@@ -12,8 +12,10 @@ import java.sql.ResultSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class DemoPostgresTest {
     /// What a machine without an installed PostgreSQL runs, after an installed one that is broken.
     @Test

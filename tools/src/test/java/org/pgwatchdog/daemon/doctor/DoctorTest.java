@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.pgwatchdog.session.testing.FreePorts;
 import org.pgwatchdog.vip.aws.AnswerDevice;
 
 /// The doctor with the real SDK against the stand-in for AWS.
+@Tag("slow")
 class DoctorTest {
     private static final FaultMatch LOOKUP_OF_THE_OTHER =
             FaultMatch.action("imds:GetMetadata").on("02:00:00:00:00:0a/interface-id");

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.awsstandin.world.AddressRules;
 import org.pgwatchdog.awsstandin.world.InstanceState;
@@ -23,6 +24,7 @@ import org.pgwatchdog.vip.drift.DriftNotice.Topic;
 import org.pgwatchdog.vip.drift.Stand;
 
 /// Drift of each kind at a stand-in for AWS, seen and put right with the real SDK.
+@Tag("slow")
 class DriftAtAwsTest {
     private final DriftScene scene = new DriftScene();
 

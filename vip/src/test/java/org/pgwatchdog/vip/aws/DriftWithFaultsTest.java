@@ -10,6 +10,7 @@ import static org.pgwatchdog.vip.aws.DriftScene.instance;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,7 @@ import org.pgwatchdog.awsstandin.world.RouteRules;
 import org.pgwatchdog.vip.drift.DriftNotice.Topic;
 
 /// The monitors while AWS fails: they say so once, drop nothing, and go on afterwards.
+@Tag("slow")
 class DriftWithFaultsTest {
     private final DriftScene scene = new DriftScene();
     private final AwsVirtualIp vip = scene.routes(1, TABLE, SECOND_TABLE);

@@ -9,12 +9,14 @@ import static org.pgwatchdog.vip.aws.DriftScene.eni;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.awsstandin.fault.FaultEffect;
 import org.pgwatchdog.awsstandin.fault.FaultMatch;
 import org.pgwatchdog.vip.VipOutcome;
 
 /// Takeovers while the stand-in for AWS answers later than `aws_api_timeout`, or cannot be reached.
+@Tag("slow")
 class LateAnswersTest {
     private static final Duration API_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration ATTEMPT = Duration.ofSeconds(2);

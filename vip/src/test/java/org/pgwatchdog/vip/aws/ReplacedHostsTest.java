@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.awsstandin.world.NetworkInterface;
@@ -22,6 +23,7 @@ import org.pgwatchdog.vip.VipLease;
 import org.pgwatchdog.vip.VipOutcome;
 
 /// Hosts and network interfaces that were replaced, at a stand-in for AWS.
+@Tag("slow")
 class ReplacedHostsTest {
     private static final Duration LEASE = Duration.ofSeconds(2);
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.awsstandin.AwsStandIn;
 import org.pgwatchdog.awsstandin.fault.FaultEffect;
@@ -26,6 +27,7 @@ import org.pgwatchdog.vip.aws.sdk.SdkClients;
 
 /// The methods with the real SDK against the stand-in for AWS: two nodes, with credentials, region and
 /// interface from their instance metadata.
+@Tag("slow")
 class StandInTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String VPC = "vpc-0000000000000000a";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,6 +15,7 @@ import org.pgwatchdog.core.message.FailoverRequest;
 
 /// Whole clusters: never two holders of the virtual IP or of the interlock, which [LegacyNet] checks after
 /// every step, and soon one again.
+@Tag("slow")
 final class LegacyClusterTest {
     private static final FailoverRequest DETACH =
             new FailoverRequest(FailoverKind.DEGENERATE, 0, List.of(1));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.pgwatchdog.core.legacy.message.LegacyMessage;
 import org.pgwatchdog.wire.ProtocolException;
 import org.pgwatchdog.wire.auth.AuthMethod;
@@ -17,6 +18,7 @@ import org.pgwatchdog.wire.legacy.LegacyPacketCodec;
 
 /// Fuzz targets of the legacy generation; see [WireFuzzTest] for how they are run. Seeds lie below
 /// `LegacyFuzzTestInputs`.
+@Tag("slow")
 class LegacyFuzzTest {
     private static final PeerAuthentication AUTHENTICATION =
             new PeerAuthentication(WatchdogKey.of("wd-secret-34"), AuthMethod.HMAC_SHA256);

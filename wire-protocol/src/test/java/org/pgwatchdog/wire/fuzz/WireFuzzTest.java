@@ -6,6 +6,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.pgwatchdog.core.message.IpcRequest;
 import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.wire.ProtocolException;
@@ -30,6 +31,7 @@ import org.pgwatchdog.wire.peer.PeerPacket;
 ///
 /// `JAZZER_FUZZ=1 mvn test -pl wire-protocol -am -Djazzer.hooks=true -Dtest=WireFuzzTest#peerPayloads`
 /// with `-Dsurefire.failIfNoSpecifiedTests=false`
+@Tag("slow")
 class WireFuzzTest {
     private static final PeerMessageCodec PEERS = new PeerMessageCodec(PeerAuthentication.DISABLED);
     private static final HeartbeatCodec HEARTBEATS =

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pgwatchdog.core.legacy.message.LegacyMessage;
@@ -14,6 +15,7 @@ import org.pgwatchdog.wire.legacy.LegacyVectors.Sample;
 
 /// Every truncation and seeded mutations of every vector end in a message or a [ProtocolException], never
 /// in anything else, within the allocation limit. A failure names the seed.
+@Tag("slow")
 class LegacyHostileInputTest {
     static List<Sample> packets() {
         return LegacyVectors.packets();

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pgwatchdog.wire.Attack;
@@ -21,6 +22,7 @@ import org.pgwatchdog.wire.Vectors.Vector;
 
 /// What pgpool 4.3.5 and 4.7 and their utilities said, in both directions, and what older ones answered, whole and in
 /// pieces and damaged.
+@Tag("slow")
 class PcpVectorsTest {
     static List<Vector> requests() {
         return PcpVectors.requests();
