@@ -128,10 +128,11 @@ public final class LoginLine implements AutoCloseable {
             return session;
         } catch (SQLException e) {
             SQLException cause = line.source.end();
-            if (!proven && line.source.hasLoggedIn()) {
+            boolean unfinished = cause == null && e instanceof SQLTransientConnectionException;
+            if (unfinished || (!proven && line.source.hasLoggedIn())) {
                 discard(line);
             }
-            if (cause == null && e instanceof SQLTransientConnectionException) {
+            if (unfinished) {
                 // The login ends before the pool's time limit, unless this process does not run.
                 throw SessionException.of(late(), FailureKind.UNSEEN);
             }
@@ -143,10 +144,13 @@ public final class LoginLine implements AutoCloseable {
         }
     }
 
-    /// A pool asks its first session for the default isolation level. If the server ends just then, the pool rejects every
-    /// later session (HikariCP `PoolBase.checkDefaultIsolation`).
+    /// Replaces a pool that would spoil the following logins. A login that outlasts its request delays the next one, which
+    /// then outlasts its request too. And if the server ends while a pool asks its first session for the default isolation
+    /// level, the pool rejects every later session (HikariCP `PoolBase.checkDefaultIsolation`).
     private void discard(Pool line) {
         pool = null;
+        proven = false;
+        cutLogin();
         Thread.ofPlatform().daemon().name(name + "-discard").start(line.lender::close);
     }
 
@@ -301,11 +305,15 @@ public final class LoginLine implements AutoCloseable {
         Pool line = pool;
         if (line != null) {
             line.source.giveUp();
-            LoginSockets sockets = underWay;
-            if (sockets != null) {
-                sockets.cut();
-            }
+            cutLogin();
             line.lender.close();
+        }
+    }
+
+    private void cutLogin() {
+        LoginSockets sockets = underWay;
+        if (sockets != null) {
+            sockets.cut();
         }
     }
 

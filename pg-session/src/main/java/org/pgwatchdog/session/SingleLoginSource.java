@@ -60,12 +60,23 @@ final class SingleLoginSource implements DataSource {
         long asked = question();
         Connection connection;
         try {
+            requireRequest(asked);
             connection = login.open(user, password);
         } catch (SQLException e) {
             report(asked, e);
+            // Ends the retry loop of the pool's thread, whose growing pauses would delay the next
+            // login.
+            Thread.currentThread().interrupt();
             throw e;
         }
         return keepIfWanted(connection);
+    }
+
+    /// The pool may still count a caller as waiting whose login has just failed.
+    private synchronized void requireRequest(long asked) throws SQLException {
+        if (asker == null || failure != null || asked != question) {
+            throw new SQLException("no login was requested");
+        }
     }
 
     private synchronized long question() {

@@ -13,6 +13,7 @@ import java.net.SocketTimeoutException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.session.testing.Forwarder;
+import org.pgwatchdog.session.testing.FreePorts;
 import org.pgwatchdog.session.testing.PostgresServer;
 
 @Tag("slow")
@@ -161,7 +163,7 @@ class LoginLineTest {
     @Test
     void unixSocketWithoutServerFailsAtOnceAndWithMuteServerInTime(@TempDir Path directory)
             throws Exception {
-        try (LoginLine line = line(directory.toString(), 5432, "trusting", SHORT)) {
+        try (LoginLine line = line(directory.toString(), 5432, "trusting", LIMIT)) {
             assertThatThrownBy(line::open).hasMessageContaining(".s.PGSQL.5432");
         }
         try (ServerSocketChannel mute = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -239,6 +241,17 @@ class LoginLineTest {
                                         .isInstanceOfSatisfying(
                                                 SessionException.class,
                                                 e -> assertThat(e.isTimeout()).isTrue()));
+            }
+        }
+    }
+
+    /// HikariCP doubles its pause after each failure, up to five seconds, which is more than this time limit.
+    @Test
+    void failedLoginsDoNotDelayTheFollowingOnes() throws Exception {
+        try (LoginLine line =
+                line("127.0.0.1", FreePorts.next(), "trusting", Duration.ofSeconds(4))) {
+            for (int login = 0; login < 100; login++) {
+                assertThatThrownBy(line::open).hasMessageContaining("refused");
             }
         }
     }
@@ -343,7 +356,9 @@ class LoginLineTest {
 
     private static LoginLine line(String host, int port, String who, Duration limit)
             throws Exception {
-        byte[] md5 = MessageDigest.getInstance("MD5").digest("s3crethashed".getBytes());
+        byte[] md5 =
+                MessageDigest.getInstance("MD5")
+                        .digest("s3crethashed".getBytes(StandardCharsets.UTF_8));
         String password =
                 switch (who) {
                     case "hash only" -> "md5" + HexFormat.of().formatHex(md5);
