@@ -353,7 +353,12 @@ class LifecheckTest {
     }
 
     private Lifecheck started(LifecheckSettings settings) throws IOException {
-        Lifecheck lifecheck = new Lifecheck(settings, listener);
+        // The other methods depend on the timeouts of sockets, which use real time.
+        TimeSource time =
+                settings.method() == LifecheckMethod.HEARTBEAT
+                        ? new PauseFreeClock(settings.heartbeat().keepalive())
+                        : TimeSource.system();
+        Lifecheck lifecheck = new Lifecheck(settings, listener, time);
         open.add(lifecheck);
         lifecheck.start();
         return lifecheck;

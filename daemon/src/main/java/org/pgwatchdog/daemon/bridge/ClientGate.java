@@ -20,7 +20,6 @@ import org.pgwatchdog.bridge.pool.PoolAccess;
 import org.pgwatchdog.command.CommandLine;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.CommandRunner;
-import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.effect.NoticeLevel;
@@ -28,9 +27,11 @@ import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.BackendState;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.loop.Driver;
 import org.pgwatchdog.daemon.status.NoticeLog;
+import org.pgwatchdog.lifecheck.TimeSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,7 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
     private static final Duration ATTACH_MAX = Duration.ofSeconds(30);
 
     private final Door door;
+    private final Timing timing;
     private final Optional<Supplier<PcpOutcome<Integer>>> clients;
     private final BooleanSupplier stopped;
     private final BooleanSupplier whole;
@@ -79,18 +81,24 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
     /// @param patience how long clients may take to leave (`recovery_timeout`)
     record Door(boolean pgpool, BridgeSettings.Commands commands, Duration patience) {}
 
+    /// @param clock measures the time limits of the waits
+    /// @param pollInterval the pause between two queries to Pgpool-II
+    record Timing(Supplier<MonotonicTime> clock, Duration pollInterval) {}
+
     /// @param clients counts the clients of the local pgpool; without it, the command itself must wait for them
     /// @param stopped whether the local pgpool does not run, and so has no clients
     /// @param whole whether the local pgpool has attached all backends that the cluster has
     /// @param core receives the result
     ClientGate(
             Door door,
+            Timing timing,
             Optional<Supplier<PcpOutcome<Integer>>> clients,
             BooleanSupplier stopped,
             BooleanSupplier whole,
             Predicate<Event> core,
             NoticeLog notices) {
         this.door = door;
+        this.timing = timing;
         this.clients = clients;
         this.stopped = stopped;
         this.whole = whole;
@@ -114,6 +122,7 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
                         settings.local().present(),
                         settings.bridge().commands(),
                         settings.bridge().failover().recoveryTimeout()),
+                new Timing(TimeSource.system()::now, LOOK),
                 pcp.map(client -> client::clientCount),
                 stopped,
                 () -> pcp.isEmpty() || stopped.getAsBoolean() || isWhole(pool, node),
@@ -174,7 +183,7 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
                             + BEGIN
                             + " is not set on this node; set it, or stop Pgpool-II and pgwatchdog on this node during the recovery");
         }
-        var time = new TimeLimit(door.patience());
+        MonotonicTime deadline = timing.clock().get().plus(door.patience());
         open = false;
         CommandLine command = CommandLine.shell(BEGIN, door.commands().recoveryBegin());
         Duration limit = door.commands().timeout();
@@ -183,7 +192,7 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
         if (!shut.succeeded()) {
             return refuse(CommandRunner.describe(command, shut));
         }
-        Optional<String> stay = clients.flatMap(count -> waitForClients(count, order, time));
+        Optional<String> stay = clients.flatMap(count -> waitForClients(count, order, deadline));
         if (stay.isPresent()) {
             return refuse(stay.get());
         }
@@ -196,10 +205,10 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
 
     /// Waits until no client is left. Returns what prevented that, or empty.
     private Optional<String> waitForClients(
-            Supplier<PcpOutcome<Integer>> count, long order, TimeLimit time) {
+            Supplier<PcpOutcome<Integer>> count, long order, MonotonicTime deadline) {
         int empty = 0;
         String last = "";
-        while (orders.get() == order && !time.spent()) {
+        while (orders.get() == order && timing.clock().get().isBefore(deadline)) {
             PcpOutcome<Integer> outcome = count.get();
             boolean none =
                     outcome.equals(new PcpOutcome.Done<>(0))
@@ -214,7 +223,7 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
                             ? number
                                     + " clients are still connected; see client_idle_limit_in_recovery"
                             : outcome.line();
-            if (!Waits.sleep(LOOK)) {
+            if (!Waits.sleep(timing.pollInterval())) {
                 return Optional.of("this node is stopping");
             }
         }
@@ -242,13 +251,13 @@ public final class ClientGate implements Driver.Gate, AutoCloseable {
     /// Waits for the recovered backend. It is attached here a moment after its recovery has ended, and what a client wrote
     /// before that would be missing on it. False if this node ends meanwhile.
     private boolean awaitBackends() {
-        var time = new TimeLimit(ATTACH_MAX);
+        MonotonicTime deadline = timing.clock().get().plus(ATTACH_MAX);
         for (int looks = 0; looks < EMPTY_LOOKS; ) {
-            if (!Waits.sleep(LOOK)) {
+            if (!Waits.sleep(timing.pollInterval())) {
                 return false;
             }
             looks = whole.getAsBoolean() ? looks + 1 : 0;
-            if (looks == 0 && time.spent()) {
+            if (looks == 0 && timing.clock().get().hasReached(deadline)) {
                 tell(
                         NoticeLevel.WARN,
                         "clients are admitted again, although Pgpool-II has not attached all backends within "

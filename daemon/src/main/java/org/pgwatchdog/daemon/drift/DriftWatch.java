@@ -3,11 +3,14 @@ package org.pgwatchdog.daemon.drift;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.status.MonitorReport;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.ReadinessReport;
+import org.pgwatchdog.lifecheck.TimeSource;
 import org.pgwatchdog.vip.VirtualIp;
 
 /// Runs the monitors of the current virtual IP, on every node. They check that this node could raise the address,
@@ -15,6 +18,7 @@ import org.pgwatchdog.vip.VirtualIp;
 public final class DriftWatch implements AutoCloseable {
     private final MonitoredNode node;
     private final DriftLog notices;
+    private final Supplier<MonotonicTime> clock;
     private final Map<String, Long> repairedBefore = new TreeMap<>();
     private List<MonitorLoop> running = List.of();
     private Readiness readiness;
@@ -29,6 +33,13 @@ public final class DriftWatch implements AutoCloseable {
 
     /// @param subject how events name the address
     public DriftWatch(MonitoredNode node, NoticeLog notices, String subject) {
+        this(node, notices, subject, TimeSource.system()::now);
+    }
+
+    /// @param clock the time for all decisions; only the pause between two checks is always real
+    DriftWatch(
+            MonitoredNode node, NoticeLog notices, String subject, Supplier<MonotonicTime> clock) {
+        this.clock = clock;
         this.node = node;
         this.notices = new DriftLog(notices, subject);
         this.readiness = new Readiness(this.notices, node::ready);
@@ -99,7 +110,7 @@ public final class DriftWatch implements AutoCloseable {
         vip.whenOutOfReach(readiness::isInVain);
         running =
                 vip.monitors().stream()
-                        .map(monitor -> new MonitorLoop(monitor, node, notices, readiness))
+                        .map(monitor -> new MonitorLoop(monitor, node, notices, readiness, clock))
                         .toList();
         running.forEach(MonitorLoop::start);
     }

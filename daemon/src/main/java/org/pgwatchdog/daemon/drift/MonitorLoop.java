@@ -7,9 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.model.Durations;
+import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.status.KnownProblem;
 import org.pgwatchdog.daemon.status.MonitorReport;
 import org.pgwatchdog.vip.VipOutcome;
@@ -76,7 +78,8 @@ final class MonitorLoop {
     private final Readiness readiness;
     private final DriftJudge judge;
     private final PeriodicWatch watch;
-    private final long origin = System.nanoTime();
+    private final Supplier<MonotonicTime> clock;
+    private final MonotonicTime origin;
     private Optional<Duration> lastLook = Optional.empty();
     private Optional<Duration> lastThorough = Optional.empty();
     private Duration thoroughInterval = THOROUGH_INTERVAL;
@@ -90,7 +93,14 @@ final class MonitorLoop {
 
     private record Pause(Duration begun, Duration planned) {}
 
-    MonitorLoop(VipMonitor monitor, MonitoredNode node, DriftLog notices, Readiness readiness) {
+    MonitorLoop(
+            VipMonitor monitor,
+            MonitoredNode node,
+            DriftLog notices,
+            Readiness readiness,
+            Supplier<MonotonicTime> clock) {
+        this.clock = clock;
+        this.origin = clock.get();
         this.monitor = monitor;
         this.node = node;
         this.notices = notices;
@@ -322,6 +332,6 @@ final class MonitorLoop {
     }
 
     private Duration now() {
-        return Duration.ofNanos(System.nanoTime() - origin);
+        return clock.get().since(origin);
     }
 }

@@ -11,31 +11,33 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.pcp.PcpOutcome;
 import org.pgwatchdog.core.event.Event;
+import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.daemon.status.NoticeLog;
 
-/// Real commands, and a pgpool whose clients the test counts.
-@Tag("slow")
+/// Real commands, and a pgpool whose clients the test counts. The clock stands still unless a test advances it.
 class ClientGateTest {
     private static final Duration PLENTY = Duration.ofSeconds(60);
-    private static final Duration SHORT = Duration.ofSeconds(2);
 
     @TempDir Path directory;
 
     private final List<Event> told = new CopyOnWriteArrayList<>();
     private final EventHistory history = new EventHistory(InstantSource.system());
     private volatile PcpOutcome<Integer> clients = new PcpOutcome.Done<>(0);
+    private final AtomicInteger polls = new AtomicInteger();
+    private final AtomicReference<MonotonicTime> now = new AtomicReference<>(MonotonicTime.ZERO);
     private boolean stopped;
     private volatile boolean whole = true;
-    private ClientGate gate = gate(true, "", "", PLENTY);
+    private ClientGate gate = gate(true, "", "");
 
     @AfterEach
     void close() {
@@ -53,7 +55,7 @@ class ClientGateTest {
 
     @Test
     void withoutAPgpoolThereIsNobodyToHoldBack() {
-        gate = gate(false, "", "", PLENTY);
+        gate = gate(false, "", "");
         gate.drain(7);
         assertThat(answer()).isEqualTo(new Event.ClientsDrained(7, true));
         assertThat(said()).contains("local_pgpool is off");
@@ -61,10 +63,11 @@ class ClientGateTest {
 
     @Test
     void itIsAgreedOnceTheDoorIsShutAndTheLastClientHasLeft() throws IOException {
-        gate = gate(true, note("shut"), note("open"), PLENTY);
+        gate = gate(true, note("shut"), note("open"));
         clients = new PcpOutcome.Done<>(2);
         gate.drain(8);
         await().until(() -> notes().equals(List.of("shut")));
+        awaitPolls();
         assertThat(told).isEmpty();
         clients = new PcpOutcome.Done<>(0);
         assertThat(answer()).isEqualTo(new Event.ClientsDrained(8, true));
@@ -79,18 +82,20 @@ class ClientGateTest {
 
     @Test
     void clientsThatStayAreAReasonToRefuse() {
-        gate = gate(true, "true", "true", SHORT);
+        gate = gate(true, "true", "true");
         clients = new PcpOutcome.Done<>(3);
         gate.drain(8);
+        exceedTheTimeLimit();
         assertThat(answer()).isEqualTo(new Event.ClientsDrained(8, false));
         assertThat(said()).contains("3 clients are still connected");
     }
 
     @Test
     void aPgpoolThatDoesNotSayIsAReasonToRefuse() {
-        gate = gate(true, "true", "true", SHORT);
+        gate = gate(true, "true", "true");
         clients = new PcpOutcome.Unreachable<>("nobody listens");
         gate.drain(8);
+        exceedTheTimeLimit();
         assertThat(answer()).isEqualTo(new Event.ClientsDrained(8, false));
         assertThat(said()).contains("nobody listens");
     }
@@ -98,7 +103,7 @@ class ClientGateTest {
     @Test
     void aPgpoolThatIsStoppedHasNoClients() {
         stopped = true;
-        gate = gate(true, "true", "true", PLENTY);
+        gate = gate(true, "true", "true");
         clients = new PcpOutcome.Unreachable<>("nobody listens");
         gate.drain(8);
         assertThat(answer()).isEqualTo(new Event.ClientsDrained(8, true));
@@ -107,9 +112,9 @@ class ClientGateTest {
     @Test
     void clientsWaitUntilTheRecoveredBackendIsAttachedHereToo() throws Exception {
         whole = false;
-        gate = gate(true, "true", note("open"), PLENTY);
+        gate = gate(true, "true", note("open"));
         gate.admit();
-        Thread.sleep(1500);
+        awaitPolls();
         assertThat(notes()).isEmpty();
         whole = true;
         await().until(() -> notes().equals(List.of("open")));
@@ -117,7 +122,7 @@ class ClientGateTest {
 
     @Test
     void aDoorThatDoesNotShutIsAReasonToRefuse() {
-        gate = gate(true, "echo no right; exit 3", "true", PLENTY);
+        gate = gate(true, "echo no right; exit 3", "true");
         gate.drain(8);
         assertThat(answer()).isEqualTo(new Event.ClientsDrained(8, false));
         assertThat(said()).contains("exit status 3", "no right");
@@ -125,7 +130,7 @@ class ClientGateTest {
 
     @Test
     void theEndOfTheRecoveryEndsTheWait() {
-        gate = gate(true, note("shut"), note("open"), PLENTY);
+        gate = gate(true, note("shut"), note("open"));
         clients = new PcpOutcome.Done<>(1);
         gate.drain(8);
         await().until(() -> notes().equals(List.of("shut")));
@@ -137,7 +142,7 @@ class ClientGateTest {
     @Test
     void aDaemonThatKnowsNothingOpensAtTheFirstEndAndTriesAgainUntilItWorks() throws IOException {
         Path allowed = directory.resolve("allowed");
-        gate = gate(true, "true", note("open") + "; test -e " + allowed, PLENTY);
+        gate = gate(true, "true", note("open") + "; test -e " + allowed);
         gate.admit();
         await().until(() -> said().contains("recovery end --force"));
         Files.createFile(allowed);
@@ -148,17 +153,33 @@ class ClientGateTest {
         assertThat(notes()).containsExactly("open", "open");
     }
 
-    private ClientGate gate(boolean pgpool, String begin, String end, Duration patience) {
+    private ClientGate gate(boolean pgpool, String begin, String end) {
         return new ClientGate(
                 new ClientGate.Door(
                         pgpool,
                         new BridgeSettings.Commands("", "", "", PLENTY, PLENTY, begin, end),
-                        patience),
-                Optional.of(() -> clients),
+                        PLENTY),
+                new ClientGate.Timing(now::get, Duration.ofMillis(10)),
+                Optional.of(() -> polled(clients)),
                 () -> stopped,
-                () -> whole,
+                () -> polled(whole),
                 told::add,
                 new NoticeLog(history));
+    }
+
+    private <T> T polled(T answer) {
+        polls.incrementAndGet();
+        return answer;
+    }
+
+    private void awaitPolls() {
+        await().atMost(PLENTY).until(() -> polls.get() >= 5);
+    }
+
+    private void exceedTheTimeLimit() {
+        awaitPolls();
+        assertThat(told).isEmpty();
+        now.updateAndGet(before -> before.plus(PLENTY));
     }
 
     private String note(String word) {

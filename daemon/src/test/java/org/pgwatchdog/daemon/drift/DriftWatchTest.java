@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.daemon.status.KnownProblem;
@@ -32,14 +33,16 @@ import org.pgwatchdog.vip.drift.MonitorKind;
 import org.pgwatchdog.vip.drift.Stand;
 import org.pgwatchdog.vip.drift.VipMonitor;
 
-@Tag("slow")
+/// The clock of the monitors stands still unless a test advances it.
 class DriftWatchTest {
     private static final Stand HOLDING = new Stand.Holding(1, true);
 
     private final EventHistory history = new EventHistory(InstantSource.system());
     private final Station station = new Station();
     private final Scripted route = new Scripted(MonitorKind.ROUTE, "rtb-1");
-    private final DriftWatch watch = new DriftWatch(station, new NoticeLog(history));
+    private final AtomicReference<MonotonicTime> now = new AtomicReference<>(MonotonicTime.ZERO);
+    private final DriftWatch watch =
+            new DriftWatch(station, new NoticeLog(history), DriftLog.VIRTUAL_IP, now::get);
 
     @AfterEach
     void close() {
@@ -49,6 +52,16 @@ class DriftWatchTest {
     private void watch(VipMonitor... monitors) {
         station.vip = new Watchable(monitors);
         watch.start();
+    }
+
+    private void advance(Duration time) {
+        now.updateAndGet(before -> before.plus(time));
+    }
+
+    /// Waits until the monitor has had several chances to act. It asks for the role up to three times in each round.
+    private void awaitRounds() {
+        int before = station.roleQueries.get();
+        await().until(() -> station.roleQueries.get() >= before + 10);
     }
 
     private List<String> codes() {
@@ -92,7 +105,8 @@ class DriftWatchTest {
         watch(route);
         await().until(() -> codes().equals(List.of("VIP_NOT_READY")));
         route.unready = List.of();
-        await().atMost(Duration.ofSeconds(40)).until(() -> codes().contains("VIP_READY"));
+        advance(Duration.ofSeconds(5));
+        await().until(() -> codes().contains("VIP_READY"));
     }
 
     @Test
@@ -143,7 +157,12 @@ class DriftWatchTest {
         route.away("eni-2");
         watch(route);
         await().until(() -> route.looks.get() == 1);
-        await().during(Duration.ofSeconds(1)).until(() -> route.looks.get() == 1);
+        advance(Duration.ofSeconds(59));
+        awaitRounds();
+        assertThat(route.looks).hasValue(1);
+        advance(Duration.ofSeconds(1));
+        awaitRounds();
+        assertThat(route.looks).hasValue(2);
         assertThat(route.repairs).hasValue(0);
         assertThat(codes()).isEmpty();
         station.stand = Optional.of(HOLDING);
@@ -154,7 +173,8 @@ class DriftWatchTest {
     void nobodyLooksWhileTheAddressIsRaisedOrDropped() {
         station.stand = Optional.empty();
         watch(route);
-        await().during(Duration.ofMillis(500)).until(() -> route.looks.get() == 0);
+        awaitRounds();
+        assertThat(route.looks).hasValue(0);
         station.stand = Optional.of(HOLDING);
         await().until(() -> route.looks.get() > 0);
     }
@@ -165,7 +185,8 @@ class DriftWatchTest {
         route.whileLooking = () -> station.stand = Optional.of(new Stand.StandingBy());
         watch(route);
         await().until(() -> route.looks.get() >= 1);
-        await().during(Duration.ofMillis(500)).until(() -> route.repairs.get() == 0);
+        awaitRounds();
+        assertThat(route.repairs).hasValue(0);
         assertThat(codes()).isEmpty();
     }
 
@@ -185,19 +206,9 @@ class DriftWatchTest {
     void whoWasFrozenRepairsNothingForAWhile() {
         station.limit = Duration.ofMillis(10);
         station.lease = Duration.ofSeconds(6);
-        var never = new CountDownLatch(1);
-        route.whileLooking =
-                () -> {
-                    try {
-                        var _ = never.await(3_300, TimeUnit.MILLISECONDS);
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                };
+        route.whileLooking = () -> now.set(MonotonicTime.ZERO.plus(Duration.ofMillis(3_300)));
         route.away("eni-2");
         watch(route);
-        await().until(() -> route.looks.get() == 1);
-        route.whileLooking = () -> {};
         await().until(() -> route.looks.get() >= 10);
         assertThat(route.repairs).hasValue(0);
         assertThat(codes()).isEmpty();
@@ -305,8 +316,8 @@ class DriftWatchTest {
     @Test
     void anOperatorsActLetsAContestedMonitorTryAgain() {
         route.mends = false;
+        route.whileLooking = () -> advance(station.rules.interval());
         route.away("eni-2");
-        station.rules = new DriftRules(Duration.ofMillis(20), Duration.ZERO, false);
         route.kind = MonitorKind.ADDRESS;
         station.repairsAddress =
                 () -> {
@@ -328,7 +339,8 @@ class DriftWatchTest {
         volatile Supplier<Optional<VipOutcome>> repairsAddress = Optional::empty;
         volatile Duration lease = Duration.ofSeconds(60);
         volatile Duration limit = Duration.ofSeconds(10);
-        volatile DriftRules rules = new DriftRules(Duration.ofMillis(50), Duration.ZERO, false);
+        final DriftRules rules = new DriftRules(Duration.ofMillis(20), Duration.ZERO, false);
+        final AtomicInteger roleQueries = new AtomicInteger();
         final List<Boolean> ready = new CopyOnWriteArrayList<>();
 
         @Override
@@ -343,6 +355,7 @@ class DriftWatchTest {
 
         @Override
         public Optional<Stand> stand() {
+            roleQueries.incrementAndGet();
             return stand;
         }
 

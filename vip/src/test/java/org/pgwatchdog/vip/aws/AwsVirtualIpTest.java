@@ -30,7 +30,6 @@ import org.pgwatchdog.vip.drift.VipMonitor;
 class AwsVirtualIpTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
-    /// Long enough for a first call on a busy machine.
     private static final Duration FIRST_LEASE = Duration.ofSeconds(2);
 
     private final List<String> order = Collections.synchronizedList(new ArrayList<>());
@@ -40,6 +39,10 @@ class AwsVirtualIpTest {
     private int connected;
 
     private AwsVirtualIp vip(boolean elasticToo) {
+        return vip(elasticToo, Pace.SYSTEM);
+    }
+
+    private AwsVirtualIp vip(boolean elasticToo, Pace pace) {
         return new AwsVirtualIp(
                 settings(elasticToo),
                 Optional.of(new Local()),
@@ -47,7 +50,7 @@ class AwsVirtualIpTest {
                     connected++;
                     return clients;
                 },
-                Pace.SYSTEM);
+                pace);
     }
 
     private AwsVipSettings settings(boolean elasticToo) {
@@ -177,13 +180,14 @@ class AwsVirtualIpTest {
 
     @Test
     void aLeaseThatIsRenewedMeanwhileLetsTheCallsGoOn() {
-        AwsVirtualIp vip = vip(false);
+        var pace = new FakePace();
+        AwsVirtualIp vip = vip(false, pace);
         ec2.then(
                 "ReplaceRoute",
                 "rtb-1",
                 () -> {
                     vip.renew(new VipLease.Remaining(Duration.ofSeconds(20)));
-                    await().pollDelay(FIRST_LEASE.plusMillis(1)).until(() -> true);
+                    pace.advance(FIRST_LEASE.plusMillis(1));
                     return Optional.of(ApiFault.local(FaultKind.BUSY, "ReplaceRoute", "rtb-1", ""));
                 });
         VipOutcome outcome = vip.acquire(LIMIT, new VipLease.Remaining(FIRST_LEASE));
