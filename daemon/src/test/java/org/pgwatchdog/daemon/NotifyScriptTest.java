@@ -197,7 +197,7 @@ class NotifyScriptTest {
         answer = new CompletableFuture<>();
         CompletableFuture<NotifyShell.Result> caller = shell.start(telling());
         await().until(() -> !asked.isEmpty());
-        box.close();
+        closeBox();
 
         assertNoAnswer(caller.get(20, SECONDS));
     }
@@ -235,7 +235,7 @@ class NotifyScriptTest {
 
     @Test
     void daemonWithoutBoxIsLeftToJava() throws Exception {
-        box.close();
+        closeBox();
 
         assertThat(run(telling())).isEqualTo(NotifyShell.LEFT_TO_JAVA);
     }
@@ -286,7 +286,7 @@ class NotifyScriptTest {
 
     @Test
     void linkInThePlaceOfTheBoxIsNotTrusted() throws Exception {
-        box.close();
+        closeBox();
         Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
         Files.setPosixFilePermissions(elsewhere, PosixFilePermissions.fromString("rwx------"));
         Files.createSymbolicLink(path, elsewhere);
@@ -338,7 +338,7 @@ class NotifyScriptTest {
 
     /// A box whose daemon is a process that does nothing.
     private Process playDaemon() throws IOException {
-        box.close();
+        closeBox();
         Files.createDirectory(
                 path,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -387,5 +387,11 @@ class NotifyScriptTest {
 
     private static boolean isRoot() {
         return "root".equals(System.getProperty("user.name"));
+    }
+
+    /// Closing waits only a second for the removal of the directory.
+    private void closeBox() {
+        box.close();
+        await().pollDelay(Duration.ZERO).until(() -> Files.notExists(path));
     }
 }

@@ -192,7 +192,7 @@ class NotifySpoolTest {
     @Test
     void groupMayUseTheBox() throws IOException {
         String group = attributes(directory).group().getName();
-        box.close();
+        closeBox();
         box = box(Optional.of(group));
         open();
 
@@ -209,7 +209,7 @@ class NotifySpoolTest {
 
     @Test
     void removedDirectoryIsCreatedAgainWithTheSameOwnerAndMode() throws IOException {
-        box.close();
+        closeBox();
         box = box(Optional.of(attributes(directory).group().getName()));
         open();
         PosixFileAttributes before = attributes(path);
@@ -245,7 +245,7 @@ class NotifySpoolTest {
 
     @Test
     void whatAnEarlierDaemonLeftIsEmptied() throws IOException {
-        box.close();
+        closeBox();
         Files.createDirectory(path);
         put("12", "failover\n--node\n1\n");
         box = box(Optional.empty());
@@ -257,7 +257,7 @@ class NotifySpoolTest {
 
     @Test
     void linkInThePlaceOfTheBoxIsReplacedAndNotFollowed() throws IOException {
-        box.close();
+        closeBox();
         Path victim = Files.createDirectory(directory.resolve("victim"));
         Files.createFile(victim.resolve("stray"));
         Files.createSymbolicLink(path, victim);
@@ -271,7 +271,7 @@ class NotifySpoolTest {
 
     @Test
     void boxThatCannotBeMadeStopsNothing() throws IOException {
-        box.close();
+        closeBox();
         Files.createFile(
                 Files.createDirectories(path.resolve("directory")).resolve("that is not empty"));
         box = box(Optional.empty());
@@ -284,7 +284,7 @@ class NotifySpoolTest {
 
     @Test
     void boxThatWasNeverBegunIsClosedWithoutAWord() {
-        box.close();
+        closeBox();
         NotifySpool unused = box(Optional.empty());
 
         unused.close();
@@ -339,5 +339,11 @@ class NotifySpoolTest {
                         return () -> {};
                     }
                 });
+    }
+
+    /// Closing waits only a second for the removal of the directory.
+    private void closeBox() {
+        box.close();
+        await().pollDelay(Duration.ZERO).until(() -> Files.notExists(path));
     }
 }

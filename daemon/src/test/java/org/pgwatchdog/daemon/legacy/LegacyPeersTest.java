@@ -86,7 +86,7 @@ class LegacyPeersTest {
     }
 
     private long ask(PacketKind kind) {
-        return ask("127.0.0.1", peer.described(kind), SHORT);
+        return ask("127.0.0.1", peer.described(kind), LIMIT);
     }
 
     private Failure failureOf(long asked) {
@@ -160,8 +160,8 @@ class LegacyPeersTest {
     void aSilentPeerCostsItsLimitAndNotTheOthersTheirs() throws Exception {
         peer.listen().freeze();
         long began = System.nanoTime();
-        long first = ask(PacketKind.INFO_REQ);
-        long second = ask(PacketKind.INFO_REQ);
+        long first = ask("127.0.0.1", peer.described(PacketKind.INFO_REQ), SHORT);
+        long second = ask("127.0.0.1", peer.described(PacketKind.INFO_REQ), SHORT);
         assertThat(failureOf(first)).isEqualTo(Failure.SILENT);
         assertThat(failureOf(second)).isEqualTo(Failure.SILENT);
         assertThat(System.nanoTime() - began).isGreaterThanOrEqualTo(SHORT.toNanos());

@@ -140,7 +140,7 @@ class LocalProbesTest {
     @Test
     void commandThatHangsIsKilledWithItsChildren() throws IOException {
         Path file = directory.resolve("child");
-        assertThat(ask("sleep 60 & echo $! >" + file + "; wait"))
+        assertThat(ask("sleep 60 & echo $! >" + file + "; wait", LIMIT))
                 .isEqualTo(new ProbeOutcome.Failed("timed out after 300 ms"));
         long child = Long.parseLong(Files.readString(file).strip());
         await().until(() ->
@@ -267,7 +267,11 @@ class LocalProbesTest {
     }
 
     private ProbeOutcome ask(String command) {
-        return new PingProbe(new TrustedServerSettings(List.of("srv"), Optional.of(command), LIMIT))
+        return ask(command, Duration.ofSeconds(30));
+    }
+
+    private ProbeOutcome ask(String command, Duration limit) {
+        return new PingProbe(new TrustedServerSettings(List.of("srv"), Optional.of(command), limit))
                 .ask("srv");
     }
 
