@@ -64,17 +64,18 @@ class LegacyAmongNativesTest {
     }
 
     private void beat() {
-        beats.scheduleAtFixedRate(
-                () -> {
-                    try {
-                        other.beat(nodes.heartbeatPort(OURS));
-                    } catch (IOException closed) {
-                        throw new IllegalStateException(closed);
-                    }
-                },
-                0,
-                200,
-                TimeUnit.MILLISECONDS);
+        var _ =
+                beats.scheduleAtFixedRate(
+                        () -> {
+                            try {
+                                other.beat(nodes.heartbeatPort(OURS));
+                            } catch (IOException closed) {
+                                throw new IllegalStateException(closed);
+                            }
+                        },
+                        0,
+                        200,
+                        TimeUnit.MILLISECONDS);
     }
 
     private void joinAnActiveNative() throws Exception {

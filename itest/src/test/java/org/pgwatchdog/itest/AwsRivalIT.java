@@ -58,9 +58,9 @@ class AwsRivalIT extends AwsScenario {
                 () -> changedBeyond(writes, place, rivalsWrites));
         assertThat(both.stream().flatMap(node -> alarms(node).stream())).hasSize(1);
         ClusterNode loser = alarms(rival).isEmpty() ? leader : place;
-        ClusterNode winner = loser == leader ? place : leader;
+        ClusterNode winner = loser.equals(leader) ? place : leader;
         assertThat(vpc.leadsTo(AwsIds.CLIENT_TABLE)).contains(winner.id());
-        assertThat(alarms(loser == leader ? both.getFirst() : rival).getFirst().text())
+        assertThat(alarms(loser.equals(leader) ? both.getFirst() : rival).getFirst().text())
                 .contains(AwsIds.networkInterface(winner.id()), AwsIds.instance(winner.id()));
         rival.stopGracefully();
     }

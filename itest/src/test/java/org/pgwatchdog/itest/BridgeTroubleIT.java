@@ -45,7 +45,7 @@ class BridgeTroubleIT extends DatabaseScenario {
         node =
                 (JavaNode)
                         cluster.nodesOf(NodeKind.JAVA).stream()
-                                .filter(candidate -> candidate != leader)
+                                .filter(candidate -> !candidate.equals(leader))
                                 .findFirst()
                                 .orElse(leader);
         logStart = node.log().length();

@@ -131,7 +131,7 @@ abstract class LeaderFaultsCases extends MixScenario {
 
     private void oldLeaderIsStandbyAgain() {
         ClusterNode successor = cluster.awaitOneCluster(plan.timings().recovery());
-        assertThat(successor).matches(node -> node != old || mayLeadAgain(old));
+        assertThat(successor).matches(node -> !node.equals(old) || mayLeadAgain(old));
         cluster.awaitClients();
         Measurements.record(cluster, fault + ", healing included");
         allWouldDecideTheSameAgain();

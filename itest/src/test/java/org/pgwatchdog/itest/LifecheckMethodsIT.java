@@ -49,7 +49,8 @@ class LifecheckMethodsIT extends OwnClusterScenario {
 
     /// A native that thaws may win against whoever replaced it (docs/deviations.md, errors of natives).
     private static void assertReplaced(ClusterNode frozen, ClusterNode leader) {
-        assertThat(leader).matches(node -> node != frozen || frozen.kind() == NodeKind.NATIVE);
+        assertThat(leader)
+                .matches(node -> !node.equals(frozen) || frozen.kind() == NodeKind.NATIVE);
     }
 
     /// If every pgpool fails the query at once, it is not the pgpools.

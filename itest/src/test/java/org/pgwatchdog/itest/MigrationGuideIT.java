@@ -97,7 +97,7 @@ class MigrationGuideIT {
     private static List<Integer> leaderLast(MigratingCluster cluster) {
         Integer leader = cluster.leader();
         List<Integer> hosts = new ArrayList<>(List.of(0, 1, 2));
-        hosts.remove(leader);
+        hosts.removeIf(leader::equals);
         hosts.add(leader);
         return hosts;
     }

@@ -111,7 +111,7 @@ class OldNativesIT extends OwnClusterScenario {
         cluster.awaitClients();
 
         cluster.nodesBut(old).stream()
-                .filter(node -> node != successor)
+                .filter(node -> !node.equals(successor))
                 .forEach(ClusterNode::stopGracefully);
         successor.stopGracefully();
 

@@ -82,7 +82,7 @@ class SoakIT implements ClusterScenario {
         List<ClusterNode> others = cluster.nodesBut(victim);
         Set<Integer> excused = Set.of(victim.id());
         String fault =
-                switch (random.nextInt(victim == steady() ? 4 : 6)) {
+                switch (random.nextInt(victim.equals(steady()) ? 4 : 6)) {
                     case 0 -> {
                         cluster.hosts().pullCable(victim.id());
                         yield "cable pulled";

@@ -112,9 +112,9 @@ final class CitationsTest {
                                 : file.resolveSibling(link.group(1)).normalize();
                 String heading = link.group(2);
                 if (!Files.exists(target)
-                        || heading != null
+                        || (heading != null
                                 && !headings.computeIfAbsent(target, CitationsTest::anchors)
-                                        .contains(heading)) {
+                                        .contains(heading))) {
                     nowhere.add(file + ": " + link.group());
                 }
             }

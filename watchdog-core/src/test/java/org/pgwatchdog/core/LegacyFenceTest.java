@@ -39,10 +39,11 @@ final class LegacyFenceTest {
             String path = file.toString();
             boolean configuration = path.contains(CONFIGURATION);
             boolean fenced =
-                    path.contains("/legacy/") || name.startsWith("Legacy") && !configuration;
+                    path.contains("/legacy/") || (name.startsWith("Legacy") && !configuration);
             if (path.contains("/src/main/") && !fenced) {
                 String code = COMMENT.matcher(Checkout.read(file)).replaceAll("");
-                if (PACKAGE.matcher(code).find() || !configuration && CLASS.matcher(code).find()) {
+                if (PACKAGE.matcher(code).find()
+                        || (!configuration && CLASS.matcher(code).find())) {
                     leadingThrough.add(name);
                 }
             }

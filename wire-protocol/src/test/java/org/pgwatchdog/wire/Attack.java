@@ -22,6 +22,7 @@ public final class Attack {
     }
 
     /// Fails with the seed if an attempt throws, or costs too much memory.
+    @SuppressWarnings("IdentityBinaryExpression") // The measurement is repeated.
     public static void on(Vector vector, Attempt attempt) {
         long seed = SEED ^ vector.toString().hashCode();
         for (int round = 0; round < ROUNDS; round++) {

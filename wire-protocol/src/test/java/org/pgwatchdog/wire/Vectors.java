@@ -20,6 +20,7 @@ public final class Vectors {
 
     private Vectors() {}
 
+    @SuppressWarnings("ArrayRecordComponent") // Vectors are never compared.
     public record Vector(String name, String from, String expect, String encode, byte[] bytes) {
         @Override
         public String toString() {

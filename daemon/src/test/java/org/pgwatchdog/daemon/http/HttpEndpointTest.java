@@ -13,6 +13,7 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -67,7 +68,7 @@ class HttpEndpointTest {
         String response = exchange(line + "\r\nHost: x\r\n\r\n");
         assertThat(response).startsWith("HTTP/1.1 " + status + " ");
         assertThat(response).endsWith("\r\n\r\n" + body + "\n");
-        assertThat(response.toLowerCase()).contains("connection: close");
+        assertThat(response.toLowerCase(Locale.ROOT)).contains("connection: close");
     }
 
     @Test

@@ -52,7 +52,7 @@ class OpenPagesTest {
         EmbeddedChannel page = opened();
         pass(2);
         assertThat(looks).isEqualTo(3);
-        page.close();
+        var _ = page.close();
         pass(10);
         assertThat(looks).isEqualTo(3);
     }

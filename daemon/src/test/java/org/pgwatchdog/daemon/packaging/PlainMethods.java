@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -82,7 +83,7 @@ public final class PlainMethods {
     private void rewriteClass(Path entry) throws IOException {
         byte[] before = Files.readAllBytes(entry);
         byte[] after = rewrite(before);
-        if (after != before) {
+        if (!Arrays.equals(after, before)) {
             FileTime time = Files.getLastModifiedTime(entry);
             Files.write(entry, after);
             Files.setLastModifiedTime(entry, time);

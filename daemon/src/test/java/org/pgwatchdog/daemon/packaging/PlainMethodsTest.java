@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +16,7 @@ final class PlainMethodsTest {
     private sealed interface Shape {
         record Circle(double radius) implements Shape {}
 
+        @SuppressWarnings("ArrayRecordComponent") // The rewritten methods must handle arrays too.
         record Named(String name, int[] corners, long id, boolean closed) implements Shape {}
 
         record Empty() implements Shape {}
@@ -74,7 +76,8 @@ final class PlainMethodsTest {
                             name.substring(name.lastIndexOf('.') + 1) + ".class")) {
                 byte[] before = Objects.requireNonNull(file).readAllBytes();
                 byte[] after = work.rewrite(before);
-                changed.put(name.substring(name.lastIndexOf('$') + 1), after != before);
+                changed.put(
+                        name.substring(name.lastIndexOf('$') + 1), !Arrays.equals(after, before));
                 return defineClass(name, after, 0, after.length);
             } catch (IOException e) {
                 throw new ClassNotFoundException(name, e);

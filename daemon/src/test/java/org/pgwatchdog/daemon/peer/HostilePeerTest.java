@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -44,7 +45,7 @@ class HostilePeerTest extends MeshFixture {
     void unreadableAddNodeIsAnsweredWithReject() throws Exception {
         side(0, "key");
         Raw stranger = raw(0);
-        stranger.send(new PeerPacket('A', 8, "{broken".getBytes()));
+        stranger.send(new PeerPacket('A', 8, "{broken".getBytes(StandardCharsets.UTF_8)));
         PeerPacket answer = stranger.readPacket();
         assertThat((char) answer.typeCode()).isEqualTo('R');
         assertThat(answer.commandId()).isEqualTo(8);

@@ -52,7 +52,6 @@ final class StandInResolver implements AutoCloseable {
                 socket.send(new DatagramPacket(answer, answer.length, query.getSocketAddress()));
             } catch (IOException | RuntimeException e) {
                 // A query that can't be read gets no answer, and closing ends the loop.
-                continue;
             }
         }
     }

@@ -165,7 +165,7 @@ public final class RunningCluster implements AutoCloseable {
 
     /// The nodes but one.
     public List<ClusterNode> nodesBut(ClusterNode excluded) {
-        return nodes.stream().filter(node -> node != excluded).toList();
+        return nodes.stream().filter(node -> !node.equals(excluded)).toList();
     }
 
     /// The nodes of one kind, by node id.

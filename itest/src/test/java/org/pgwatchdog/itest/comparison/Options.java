@@ -52,7 +52,7 @@ record Options(
         }
         return new Options(
                 clusters,
-                rows.stream().map(key -> Row.values()[keys.indexOf(key)]).toList(),
+                rows.stream().map(keys::indexOf).map(List.of(Row.values())::get).toList(),
                 repetitions,
                 Duration.ofMinutes(idleMinutes),
                 deb);

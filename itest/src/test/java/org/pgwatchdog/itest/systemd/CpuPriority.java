@@ -20,11 +20,12 @@ public final class CpuPriority implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     CpuPriority(Supplier<List<Long>> processes) {
-        timer.scheduleWithFixedDelay(
-                () -> processes.get().forEach(CpuPriority::raise),
-                0,
-                PERIOD_MILLIS,
-                TimeUnit.MILLISECONDS);
+        var _ =
+                timer.scheduleWithFixedDelay(
+                        () -> processes.get().forEach(CpuPriority::raise),
+                        0,
+                        PERIOD_MILLIS,
+                        TimeUnit.MILLISECONDS);
     }
 
     private static void raise(long pid) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -57,7 +58,9 @@ class QueryProbeTest {
         assertThat(ask("trusting", "")).isEqualTo(new ProbeOutcome.Answered());
         assertThat(ask("hashed", "s3cret")).isEqualTo(new ProbeOutcome.Answered());
         assertThat(ask("scrambled", "TEXTs3cret")).isEqualTo(new ProbeOutcome.Answered());
-        byte[] md5 = MessageDigest.getInstance("MD5").digest("s3crethashed".getBytes());
+        byte[] md5 =
+                MessageDigest.getInstance("MD5")
+                        .digest("s3crethashed".getBytes(StandardCharsets.UTF_8));
         assertThat(ask("hashed", "md5" + HexFormat.of().formatHex(md5)))
                 .isEqualTo(new ProbeOutcome.Answered());
     }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -93,7 +94,7 @@ class SampleFileTest {
                         "hostname0: no watchdog node is configured; valid: hostname0, wd_port0, … for each node; 'pgwatchdog setup' writes them");
     }
 
-    private static TreeMap<String, Shown> shown() throws IOException {
+    private static Map<String, Shown> shown() throws IOException {
         TreeMap<String, Shown> shown = new TreeMap<>();
         List<String> lines = Files.readAllLines(SAMPLE);
         for (int number = 0; number < lines.size(); number++) {

@@ -49,7 +49,7 @@ class ReplicationCheckTest {
             try (ReplicationCheck check = check(targets)) {
                 check.start();
                 await().atMost(SOON).until(() -> last.get() != null);
-                standbyIsSeen(standby);
+                standbyIsSeen();
                 standbyFallsBehind(primary, standby);
             }
             theTrueOneOfTwoPrimariesIsKnownOrNot(primary, standby, targets);
@@ -64,7 +64,7 @@ class ReplicationCheckTest {
                 last::set);
     }
 
-    private void standbyIsSeen(PostgresServer standby) {
+    private void standbyIsSeen() {
         await().atMost(SOON)
                 .untilAsserted(() -> {
                     BackendReplication seen = last.get().backends().get(1);

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -131,7 +132,9 @@ class PcpClientTest extends PcpClientScene {
         ScriptedPgpool http =
                 start(
                         ScriptedPgpool.playingFromTheStart(session ->
-                                session.send("HTTP/1.1 400 Bad Request\r\n".getBytes())));
+                                session.send(
+                                        "HTTP/1.1 400 Bad Request\r\n"
+                                                .getBytes(StandardCharsets.UTF_8))));
 
         PcpOutcome<Integer> outcome = client(http, LONG).nodeCount();
 

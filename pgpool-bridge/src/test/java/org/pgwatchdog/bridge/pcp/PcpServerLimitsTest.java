@@ -115,6 +115,7 @@ class PcpServerLimitsTest extends PcpServerScene {
     }
 
     @Test
+    @SuppressWarnings("JUnitMethodInvoked") // Repeats two tests with leak detection.
     void noBufferLeaksWhateverClientsDo() throws IOException {
         List<String> leaks = new CopyOnWriteArrayList<>();
         ResourceLeakDetector.Level usual = ResourceLeakDetector.getLevel();

@@ -3,7 +3,6 @@ package org.pgwatchdog.daemon.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.pgwatchdog.daemon.doctor.ExaminedNode.EIP;
 import static org.pgwatchdog.daemon.doctor.ExaminedNode.ENI;
-import static org.pgwatchdog.daemon.doctor.ExaminedNode.INSTANCE;
 import static org.pgwatchdog.daemon.doctor.ExaminedNode.VPC;
 import static org.pgwatchdog.daemon.doctor.ExaminedNode.eni;
 
@@ -323,7 +322,7 @@ class DoctorTest {
                                         true,
                                         Optional.of(
                                                 new NetworkInterface.Attachment(
-                                                        "eni-attach-0a", INSTANCE, 1)),
+                                                        "eni-attach-0a", ExaminedNode.INSTANCE, 1)),
                                         Map.of())));
         Path routes =
                 Files.writeString(

@@ -1,6 +1,5 @@
 package org.pgwatchdog.daemon.doctor;
 
-import static org.pgwatchdog.daemon.doctor.ExaminedNode.INSTANCE;
 import static org.pgwatchdog.daemon.doctor.ExaminedNode.eni;
 import static org.pgwatchdog.daemon.doctor.ExaminedNode.instance;
 
@@ -23,7 +22,7 @@ final class InstanceFaults {
                             "token of IMDSv2 does not reach the container",
                             node -> {
                                 node.routeTables();
-                                node.aws.metadata().hops(INSTANCE, 2);
+                                node.aws.metadata().hops(ExaminedNode.INSTANCE, 2);
                             },
                             "aws-metadata",
                             Result.FAIL,
@@ -37,7 +36,7 @@ final class InstanceFaults {
                                 node.aws.change(world ->
                                         InstanceRules.metadata(
                                                 world,
-                                                INSTANCE,
+                                                ExaminedNode.INSTANCE,
                                                 new Instance.Metadata(false, true, 1)));
                             },
                             "aws-metadata",
@@ -52,7 +51,7 @@ final class InstanceFaults {
                                 node.aws.change(world ->
                                         world.instances()
                                                 .computeIfPresent(
-                                                        INSTANCE,
+                                                        ExaminedNode.INSTANCE,
                                                         (id, old) ->
                                                                 new Instance(
                                                                         id,

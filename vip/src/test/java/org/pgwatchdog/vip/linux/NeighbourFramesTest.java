@@ -47,7 +47,7 @@ class NeighbourFramesTest {
     private static int onesComplementSum(byte[] frame) {
         int sum = 58 + 32;
         for (int at = 14 + 8; at < frame.length; at += 2) {
-            sum += (frame[at] & 0xff) << 8 | frame[at + 1] & 0xff;
+            sum += ((frame[at] & 0xff) << 8) | (frame[at + 1] & 0xff);
         }
         while (sum > 0xffff) {
             sum = (sum & 0xffff) + (sum >>> 16);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.pgwatchdog.core.SoloNode.sentTo;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -135,12 +134,10 @@ final class ElectionTest {
         SoloNode node = new SoloNode(Configs.of(1, 3, 5));
         node.meet(Configs.extendedInfo(0, WatchdogState.JOINING, 1));
         node.meet(Configs.extendedInfo(2, WatchdogState.JOINING, 1));
-        List<Effect> effects = new ArrayList<>();
         for (int peer : new int[] {0, 2}) {
-            effects.addAll(
-                    node.hearInfo(
-                            node.idOf(peer, PeerMessageType.REQUEST_INFO),
-                            Configs.extendedInfo(peer, WatchdogState.JOINING, 1)));
+            node.hearInfo(
+                    node.idOf(peer, PeerMessageType.REQUEST_INFO),
+                    Configs.extendedInfo(peer, WatchdogState.JOINING, 1));
         }
         assertThat(node.state()).isEqualTo(WatchdogState.INITIALIZING);
         assertThat(sentTo(0, node.pass(Duration.ofMillis(110)))).startsWith("SI");

@@ -66,7 +66,7 @@ class InstanceMetadataTest {
     void oneTokenServesAllRequests() throws Exception {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < 20; i++) {
-                threads.submit(() -> metadata.text("instance-id", LIMIT));
+                threads.execute(() -> metadata.text("instance-id", LIMIT));
             }
         }
         assertThat(metadata.text("instance-id", LIMIT)).isEqualTo(ApiResult.done("i-1"));
