@@ -79,6 +79,16 @@
     <lint.extra>-Xlint:-processing,-requires-automatic,-requires-transitive-automatic</lint.extra>
     <!-- Extra Error Prone switches of a module, for example -XepExcludedPaths:…. -->
     <error-prone.extra></error-prone.extra>
+    <error-prone.main>-Xplugin:ErrorProne ${error-prone.extra} -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</error-prone.main>
+    <error-prone.tests>-Xplugin:ErrorProne -XepCompilingTestOnlyCode ${error-prone.tests.intended} ${error-prone.tests.input} ${error-prone.tests.style} ${error-prone.tests.slow}</error-prone.tests>
+    <!-- Tests pass null on purpose, yield to provoke races, share a StringBuffer between threads, and keep cases in enums. -->
+    <error-prone.tests.intended>-Xep:NullAway:OFF -Xep:ThreadPriorityCheck:OFF -Xep:JdkObsolete:OFF -Xep:ImmutableEnumChecker:OFF</error-prone.tests.intended>
+    <!-- Tests split text of a known form, use 127.0.0.1, and compare times with the logs of the same machine. -->
+    <error-prone.tests.input>-Xep:StringSplitter:OFF -Xep:AddressSelection:OFF -Xep:JavaTimeDefaultTimeZone:OFF</error-prone.tests.input>
+    <!-- These concern only the notation of test data, such as named templates, explicit line ends and times in seconds. -->
+    <error-prone.tests.style>-Xep:InlineFormatString:OFF -Xep:StringConcatToTextBlock:OFF -Xep:CanonicalDuration:OFF -Xep:UnnecessaryLambda:OFF -Xep:LoopOverCharArray:OFF</error-prone.tests.style>
+    <!-- The slowest of the checks that concern only comments, or libraries and annotations that the tests do not use. -->
+    <error-prone.tests.slow>-Xep:ParameterName:OFF -Xep:NotJavadoc:OFF -Xep:AlmostJavadoc:OFF -Xep:ForOverride:OFF -Xep:ASTHelpersSuggestions:OFF -Xep:TruthIncompatibleType:OFF -Xep:FutureTransformAsync:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:Immutable:OFF</error-prone.tests.slow>
     <argLine></argLine>
     <!-- The number of JVMs for the tests of a module. Each of them loads and compiles the same classes again. -->
     <test.forks>1</test.forks>
@@ -243,6 +253,8 @@
             <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
             <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
           </annotationProcessorPaths>
+          <compilerArgument>${error-prone.main}</compilerArgument>
+          <testCompilerArgument>${error-prone.tests}</testCompilerArgument>
           <compilerArgs>
             <arg>-Xlint:all</arg>
             <arg>-Xlint:-missing-explicit-ctor</arg>
@@ -251,7 +263,6 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne ${error-prone.extra} -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
             <!-- The compiler's machine lives for seconds: optimising it costs more than it brings. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
@@ -271,15 +282,10 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- Tests may leave values unused and pass null on purpose; the checks of the main code stay strict. -->
-              <compilerArgs combine.self="override">
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
-                <arg>-Xlint:all,-processing,-missing-explicit-ctor,-exports,-requires-automatic,-module,-this-escape,-serial,-try</arg>
-                <arg>-Werror</arg>
+              <compilerArgs combine.children="append">
+                <arg>-Xlint:-exports,-module,-this-escape,-serial,-try</arg>
                 <arg>-proc:none</arg>
               </compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
             </configuration>
           </execution>
         </executions>
@@ -342,7 +348,11 @@
       <!-- ./test quick omits the classes with the tag slow: those that run whole daemons, namespaces, native programs,
            databases, long simulations or fuzzers. -->
       <id>quick</id>
-      <properties><test.excluded>night,slow</test.excluded></properties>
+      <properties>
+        <test.excluded>night,slow</test.excluded>
+        <error-prone.main/>
+        <error-prone.tests/>
+      </properties>
       <build>
         <!-- Error Prone takes most of the time of a build, so it is left out. In a directory of its own, so that a checked
              build never takes these classes for its own. ArchUnit recognizes tests by a path with target/test-classes. -->
@@ -452,7 +462,11 @@
            changes and take longer than all the rest. In a directory of its own, so that a checked build never
            takes these classes for its own. -->
       <id>program</id>
-      <properties><maven.test.skip>true</maven.test.skip></properties>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <error-prone.main/>
+        <error-prone.tests/>
+      </properties>
       <build>
         <directory>${project.basedir}/target/program</directory>
         <plugins>

@@ -40,12 +40,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <compilerArgs combine.self="override">
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
-                <arg>-Xlint:all,-processing,-missing-explicit-ctor,-exports,-requires-automatic,-module,-this-escape,-serial,-try</arg>
-                <arg>-Werror</arg>
-                <arg>-proc:none</arg>
+              <compilerArgs combine.children="append">
                 <arg>--add-modules=java.sql</arg>
                 <arg>--add-reads=org.pgwatchdog.database=java.sql</arg>
               </compilerArgs>

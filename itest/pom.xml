@@ -35,14 +35,8 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- As the parent's, and: this module has no main classes to find on the path. -->
-              <compilerArgs combine.self="override">
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
-                <arg>-Xlint:all,-processing,-missing-explicit-ctor,-exports,-requires-automatic,-module,-this-escape,-serial,-try,-path</arg>
-                <arg>-Werror</arg>
-                <arg>-proc:none</arg>
-              </compilerArgs>
+              <!-- This module has no main classes to find on the path. -->
+              <compilerArgs combine.children="append"><arg>-Xlint:-path</arg></compilerArgs>
             </configuration>
           </execution>
         </executions>
