@@ -80,15 +80,15 @@
     <!-- Extra Error Prone switches of a module, for example -XepExcludedPaths:…. -->
     <error-prone.extra></error-prone.extra>
     <error-prone.main>-Xplugin:ErrorProne ${error-prone.extra} -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</error-prone.main>
-    <error-prone.tests>-Xplugin:ErrorProne -XepCompilingTestOnlyCode ${error-prone.tests.intended} ${error-prone.tests.input} ${error-prone.tests.style} ${error-prone.tests.slow}</error-prone.tests>
-    <!-- Tests pass null on purpose, yield to provoke races, share a StringBuffer between threads, and keep cases in enums. -->
-    <error-prone.tests.intended>-Xep:NullAway:OFF -Xep:ThreadPriorityCheck:OFF -Xep:JdkObsolete:OFF -Xep:ImmutableEnumChecker:OFF</error-prone.tests.intended>
-    <!-- Tests split text of a known form, use 127.0.0.1, and compare times with the logs of the same machine. -->
-    <error-prone.tests.input>-Xep:StringSplitter:OFF -Xep:AddressSelection:OFF -Xep:JavaTimeDefaultTimeZone:OFF</error-prone.tests.input>
-    <!-- These concern only the notation of test data, such as named templates, explicit line ends and times in seconds. -->
-    <error-prone.tests.style>-Xep:InlineFormatString:OFF -Xep:StringConcatToTextBlock:OFF -Xep:CanonicalDuration:OFF -Xep:UnnecessaryLambda:OFF -Xep:LoopOverCharArray:OFF</error-prone.tests.style>
-    <!-- The slowest of the checks that concern only comments, or libraries and annotations that the tests do not use. -->
-    <error-prone.tests.slow>-Xep:ParameterName:OFF -Xep:NotJavadoc:OFF -Xep:AlmostJavadoc:OFF -Xep:ForOverride:OFF -Xep:ASTHelpersSuggestions:OFF -Xep:TruthIncompatibleType:OFF -Xep:FutureTransformAsync:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:Immutable:OFF</error-prone.tests.slow>
+    <!-- Tests get the checks for mistakes that make a test ineffective or unreliable. All checks would take four times
+         as long, about two minutes of CPU time. NullAway is omitted because tests pass null on purpose. -->
+    <error-prone.tests>-Xplugin:ErrorProne -XepCompilingTestOnlyCode -XepDisableAllChecks ${checks.results} ${checks.failures} ${checks.unused} ${checks.comparisons} ${checks.text} ${checks.other}</error-prone.tests>
+    <checks.results>-Xep:CheckReturnValue:ERROR -Xep:ReturnValueIgnored:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:SelfAssertion:ERROR</checks.results>
+    <checks.failures>-Xep:MissingFail:ERROR -Xep:AssertionFailureIgnored:ERROR -Xep:TryFailThrowable:ERROR -Xep:DeadException:ERROR -Xep:DeadThread:ERROR -Xep:EmptyCatch:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:Finally:ERROR</checks.failures>
+    <checks.unused>-Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedNestedClass:ERROR -Xep:ModifiedButNotUsed:ERROR</checks.unused>
+    <checks.comparisons>-Xep:ReferenceEquality:ERROR -Xep:BoxedPrimitiveEquality:ERROR -Xep:ArrayEquals:ERROR -Xep:EqualsIncompatibleType:ERROR -Xep:CollectionIncompatibleType:ERROR -Xep:IdentityBinaryExpression:ERROR -Xep:ComparisonOutOfRange:ERROR</checks.comparisons>
+    <checks.text>-Xep:FormatString:ERROR -Xep:InvalidPatternSyntax:ERROR -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR</checks.text>
+    <checks.other>-Xep:OperatorPrecedence:ERROR -Xep:IntLongMath:ERROR -Xep:StreamResourceLeak:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:LoopConditionChecker:ERROR -Xep:MissingOverride:ERROR</checks.other>
     <argLine></argLine>
     <!-- The number of JVMs for the tests of a module. Each of them loads and compiles the same classes again. -->
     <test.forks>1</test.forks>

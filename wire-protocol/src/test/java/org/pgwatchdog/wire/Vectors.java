@@ -20,7 +20,6 @@ public final class Vectors {
 
     private Vectors() {}
 
-    @SuppressWarnings("ArrayRecordComponent") // Vectors are never compared.
     public record Vector(String name, String from, String expect, String encode, byte[] bytes) {
         @Override
         public String toString() {

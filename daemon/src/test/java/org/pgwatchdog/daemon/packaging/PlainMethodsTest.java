@@ -16,7 +16,6 @@ final class PlainMethodsTest {
     private sealed interface Shape {
         record Circle(double radius) implements Shape {}
 
-        @SuppressWarnings("ArrayRecordComponent") // The rewritten methods must handle arrays too.
         record Named(String name, int[] corners, long id, boolean closed) implements Shape {}
 
         record Empty() implements Shape {}

@@ -115,7 +115,6 @@ class PcpServerLimitsTest extends PcpServerScene {
     }
 
     @Test
-    @SuppressWarnings("JUnitMethodInvoked") // Repeats two tests with leak detection.
     void noBufferLeaksWhateverClientsDo() throws IOException {
         List<String> leaks = new CopyOnWriteArrayList<>();
         ResourceLeakDetector.Level usual = ResourceLeakDetector.getLevel();

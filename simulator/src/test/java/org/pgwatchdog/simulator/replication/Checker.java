@@ -146,7 +146,6 @@ final class Checker {
         }
     }
 
-    @SuppressWarnings("DoNotCallSuggester") // It reports a violation by throwing.
     void replaysUncompared(SimPostgres database) {
         throw new Complaint(UNCOMPARED_REPLAY, "backend " + database.id);
     }
