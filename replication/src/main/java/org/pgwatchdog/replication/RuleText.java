@@ -23,8 +23,12 @@ import org.pgwatchdog.replication.hba.Match;
 /// Operations on the text of pg_hba.conf and pg_ident.conf. Bytes are represented as Latin-1 characters.
 public final class RuleText {
     private static final String HIDDEN = "# hidden=";
+
+    /// An option or a comment follows the method, which distinguishes it from a database or role of the same name.
     private static final Pattern SECRET =
-            Pattern.compile("(?id)(.*?[ \\t])(?:ldap|pam|radius)[ \\t].*(?:passwd|secret).*");
+            Pattern.compile(
+                    "(?id)(.*?[ \\t])\"?(?:ldap|pam|radius)\"?[ \\t](?=\\s*[^\\s=#]*[=#]).*(?:passwd|secret).*");
+
     private static final Pattern CHECKSUM = Pattern.compile(" " + HIDDEN + "\\w+");
 
     private RuleText() {}

@@ -31,6 +31,15 @@ class RuleTextTest {
     }
 
     @Test
+    void passwordIsHiddenIfTheMethodIsQuotedOrADatabaseHasItsName() {
+        assertThat(RuleText.withoutSecrets("host ldap pam all \"ldap\"  ldapbindpasswd=first"))
+                .startsWith("host ldap pam all reject")
+                .doesNotContain("first");
+        String harmless = "host radius secretary all scram-sha-256";
+        assertThat(RuleText.withoutSecrets(harmless)).isEqualTo(harmless);
+    }
+
+    @Test
     void hostKeepsItsOwnRulesForTheOtherHosts() {
         String own =
                 "host replication pgwatchdog 10.0.1.2/32 scram-sha-256   # pgwatchdog: for the standby on b";
