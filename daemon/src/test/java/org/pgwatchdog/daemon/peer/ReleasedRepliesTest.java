@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.pgwatchdog.bridge.conf.PeerTlsMode;
@@ -19,6 +20,7 @@ import org.pgwatchdog.daemon.StartedDaemons;
 import org.pgwatchdog.session.testing.FreePorts;
 
 /// The replies of a running daemon to each type of request. Nodes of earlier releases depend on these texts.
+@Tag("slow")
 final class ReleasedRepliesTest extends MeshFixture {
     private static final String KEY = "the key of this test";
     private static final String INSPECT = "key {\"step\":\"INSPECT\",\"key\":\"\"}";
