@@ -11,9 +11,15 @@ make_user() {
         --shell /bin/bash --comment "PostgreSQL Server" "$@" postgres
 }
 
+# Waits until these files, or the entries of these directories, are on the disk. Missing ones are ignored.
+sync_paths() {
+    sync "$@" 2>/dev/null || :
+}
+
 # As StateDirectory= of the service does it, which systemd ignores before 235 (RHEL 7, Amazon Linux 2).
 make_state_directory() {
-    [ -d /var/lib/pgwatchdog ] || { mkdir /var/lib/pgwatchdog && chown postgres: /var/lib/pgwatchdog; }
+    [ ! -d /var/lib/pgwatchdog ] || return 0
+    mkdir /var/lib/pgwatchdog && chown postgres: /var/lib/pgwatchdog && sync_paths /var/lib/pgwatchdog /var/lib
 }
 
 # After an upgrade: the running daemon makes way for the new program. The address stays on its host, or moves once. Not
@@ -52,6 +58,7 @@ free_postgresql() {
     primaries=$(sed -n 's/^\(primary\|former\|replaced\) //p' /var/lib/pgwatchdog/primary-fence.servers 2>/dev/null || :)
     # Without these files, the guard process ends and the primary is no longer suspended anew.
     rm -f /var/lib/pgwatchdog/primary-fence.*
+    sync_paths /etc/systemd/system/postgres*.service.d /etc/systemd/system /var/lib/pgwatchdog
     [ -n "$primaries" ] || return 0
     sleep 1
     printf '%s\n' "$primaries" | while read -r data; do release_primary "$data"; done

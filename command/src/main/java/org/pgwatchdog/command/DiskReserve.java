@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.files.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -130,14 +131,14 @@ public record DiskReserve(Path directory) {
     private void replace(Path file, byte[] content, String permissions) throws IOException {
         Path spare = spare();
         // Until an earlier exchange is on the disk, a crash could give this file its old name back.
-        syncDirectory();
+        DurableFiles.sync(directory);
         Files.getFileAttributeView(spare, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                 .setPermissions(PosixFilePermissions.fromString(permissions));
         overwrite(spare, content);
         if (!isOwn(file) || !exchange(spare, file)) {
             Files.move(spare, file, StandardCopyOption.ATOMIC_MOVE);
         }
-        syncDirectory();
+        DurableFiles.sync(directory);
     }
 
     /// Returns false if the file system cannot exchange names, as with NFS. Not every C library has `renameat2`.
@@ -170,12 +171,6 @@ public record DiskReserve(Path directory) {
             Channels.newOutputStream(out).write(content);
             out.truncate(content.length);
             out.force(true);
-        }
-    }
-
-    private void syncDirectory() throws IOException {
-        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-            names.force(true);
         }
     }
 

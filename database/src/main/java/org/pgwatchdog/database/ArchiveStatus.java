@@ -5,12 +5,12 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// The directory `pg_wal/archive_status`, which records the WAL files that a server has yet to archive.
 ///
@@ -77,19 +77,15 @@ public record ArchiveStatus(DataDirectory data) {
     /// Records that a file is not in the archive, whatever its status was.
     public void markReady(String name) throws IOException {
         rename(name, DONE, READY);
-        Disk.note(directory().resolve(name + READY), "");
+        Disk.store(data.path(), directory().resolve(name + READY), "");
     }
 
     private void rename(String name, String from, String to) throws IOException {
         try {
-            Files.move(
-                    directory().resolve(name + from),
-                    directory().resolve(name + to),
-                    StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(directory().resolve(name + from), directory().resolve(name + to));
         } catch (NoSuchFileException _) {
-            return; // A restartpoint or pg_rewind has removed the status file.
+            // A restartpoint or pg_rewind has removed the status file.
         }
-        Disk.sync(directory());
     }
 
     private List<Ready> ready() throws IOException {

@@ -64,7 +64,7 @@ record BackupDestination(StorageLayout old, List<Tablespace> tablespaces) {
 
     private void create(Path directory, String role) throws IOException {
         try {
-            Disk.ownLike(Files.createDirectories(directory), old.data(), "rwx------");
+            Disk.createDirectory(directory, old.data());
         } catch (FileSystemException e) {
             throw new IOException(
                     "%s %s does not exist and cannot be created; create it with the owner %s"

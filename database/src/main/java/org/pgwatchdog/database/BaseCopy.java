@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// Replaces the database in a data directory by a base backup of the primary. The old files are never deleted: the backup
 /// is written to other directories on the same volumes, and when it is complete, the two are swapped. Blocks.
@@ -170,9 +171,11 @@ final class BaseCopy {
             }
         }
         if (!configured) {
-            // PostgreSQL refuses the mode that the root of a new file system has.
-            Files.setPosixFilePermissions(
-                    data.path(), Files.getPosixFilePermissions(staged.data()));
+            // PostgreSQL refuses the mode that the root of a new file system has. pg_basebackup has
+            // given the subdirectories the group access of the source.
+            int mode = Disk.directoryMode(staged.data().resolve("global"));
+            DurableFiles.setMode(staged.data(), mode);
+            DurableFiles.setMode(data.path(), mode);
         }
     }
 

@@ -4,14 +4,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.command.files.FileMetadata;
 
-/// Changes the configuration files of a server on an operator's request. Each file is replaced in one step, so that a crash
-/// leaves either its old or its new content. Blocks.
+/// Changes the configuration files of a server on an operator's request. Blocks.
 public final class ConfigurationFiles {
     private static final String PREVIOUS = ".pgwatchdog-previous";
 
@@ -52,31 +51,18 @@ public final class ConfigurationFiles {
         return Files.isWritable(file) && Files.isWritable(file.toRealPath().getParent());
     }
 
-    /// Replaces a file, and keeps its owner and mode. The previous version remains beside it.
+    /// Changes a file with [DurableFiles#edit]. The previous version remains beside it.
     ///
     /// @param text the bytes as Latin-1 characters
     public static void replace(Path file, String text) throws IOException {
         Path real = file.toRealPath();
-        Path part = real.resolveSibling(Disk.name(real) + Disk.PART);
         Disk.copy(real, real.resolveSibling(Disk.name(real) + PREVIOUS));
-        Files.copy(
-                real,
-                part,
-                StandardCopyOption.COPY_ATTRIBUTES,
-                StandardCopyOption.REPLACE_EXISTING);
-        try {
-            Files.writeString(part, text, StandardCharsets.ISO_8859_1);
-            Disk.sync(part);
-            Files.move(part, real, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(part);
-        }
-        Disk.sync(Objects.requireNonNull(real.getParent()));
+        DurableFiles.edit(real, text.getBytes(StandardCharsets.ISO_8859_1), FileMetadata.PRIVATE);
     }
 
     /// Writes a file of pgwatchdog into the data directory, unless it has this content.
     public void store(String name, String text) throws IOException {
-        Disk.note(data.path().resolve(name), text);
+        Disk.store(data.path(), data.path().resolve(name), text);
     }
 
     /// Signals the server to read its configuration files. This needs no login.

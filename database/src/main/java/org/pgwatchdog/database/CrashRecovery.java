@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.pgwatchdog.command.CommandOutcome;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// Replays all WAL of a stopped server in single-user mode and ends it with a shutdown checkpoint. Blocks.
 ///
@@ -49,8 +50,8 @@ record CrashRecovery(DataDirectory data) {
         List<String> words = arguments(programs);
         try {
             // Single-user mode refuses standby.signal, and with recovery.signal it would promote.
-            Files.deleteIfExists(data.path().resolve("recovery.signal"));
-            Files.deleteIfExists(data.path().resolve("standby.signal"));
+            DurableFiles.delete(data.path().resolve("recovery.signal"));
+            DurableFiles.delete(data.path().resolve("standby.signal"));
             CommandOutcome outcome = programs.attempt("postgres", words, "", LIMIT);
             if (!outcome.succeeded()) {
                 throw RewindRefusal.temporary(

@@ -1,7 +1,6 @@
 package org.pgwatchdog.database;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// The data directory of a PostgreSQL server: what its files say about the server, and the file that makes it a standby.
 ///
@@ -45,7 +45,7 @@ public record DataDirectory(Path path) {
     /// The entries that can appear in a directory after it has been emptied.
     private static final Pattern LEFTOVERS =
             Pattern.compile(
-                    "pg_wal|standby\\.signal|postgresql\\.auto\\.conf.*|pgwatchdog\\.(pgpass|overrides).*"
+                    "pg_wal|standby\\.signal.*|postgresql\\.auto\\.conf.*|pgwatchdog\\.(pgpass|overrides).*"
                             + "|postmaster\\.(pid|opts)|log|current_logfiles|core(\\.[0-9]+)?");
 
     /// What a server does.
@@ -236,14 +236,38 @@ public record DataDirectory(Path path) {
 
     /// Has the server start as a standby next time. When this returns, that is on the disk.
     public void markStandby() throws IOException {
-        mark("");
+        // Creating or emptying a file is atomic, and also works on a full disk.
+        Path file = path.resolve(STANDBY);
+        try (FileChannel channel =
+                FileChannel.open(
+                        file,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.TRUNCATE_EXISTING,
+                        StandardOpenOption.WRITE,
+                        LinkOption.NOFOLLOW_LINKS)) {
+            Disk.fileIn(path).applyTo(file);
+            channel.force(true);
+        }
+        DurableFiles.syncName(file);
     }
 
     /// Has the server start as a standby next time, only because nobody knows yet whether it may be a primary. Changes nothing if
     /// it would do so anyway.
     void holdBack() throws IOException {
         if (!isMarkedStandby()) {
-            mark(HELD_BACK);
+            try {
+                DurableFiles.create(
+                        path.resolve(STANDBY),
+                        HELD_BACK.getBytes(StandardCharsets.UTF_8),
+                        Disk.fileIn(path));
+            } catch (IOException e) {
+                // Even without room for the text, the server must not start as a primary.
+                if (!isMarkedStandby()) {
+                    markStandby();
+                    throw e;
+                }
+                DurableFiles.sync(path);
+            }
         }
     }
 
@@ -271,22 +295,5 @@ public record DataDirectory(Path path) {
         } catch (NoSuchFileException _) {
             // It has been promoted.
         }
-    }
-
-    /// PostgreSQL does not read what is in the file.
-    private void mark(String text) throws IOException {
-        Path file = path.resolve(STANDBY);
-        try (FileChannel channel =
-                FileChannel.open(
-                        file,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE,
-                        LinkOption.NOFOLLOW_LINKS)) {
-            channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
-            Disk.ownLike(file, path, "rw-------");
-            channel.force(true);
-        }
-        Disk.sync(path);
     }
 }

@@ -2,8 +2,6 @@ package org.pgwatchdog.database;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryStream;
@@ -11,8 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -27,12 +23,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.Account;
-import org.pgwatchdog.command.DiskReserve;
+import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.command.files.FileMetadata;
 
-/// Changes of files that survive a crash of the host, and that PostgreSQL can read also if root makes them.
+/// Copies, moves and removes directory trees, and chooses the owner and mode of the files that this module writes, so that
+/// PostgreSQL can read them even if root has written them.
 final class Disk {
     /// The suffix of a file or directory that is being copied or removed. A complete version exists under another name.
-    static final String PART = ".pgwatchdog-part";
+    static final String PART = DurableFiles.PART;
 
     /// Space that a copy must leave free, so that PostgreSQL can still create WAL segments.
     static final long RESERVE = 64 << 20;
@@ -83,8 +81,7 @@ final class Disk {
             if (attributes(part).isDirectory() || Files.isDirectory(to)) {
                 remove(to);
             }
-            Files.move(part, to, StandardCopyOption.ATOMIC_MOVE);
-            sync(Objects.requireNonNull(to.getParent()));
+            DurableFiles.rename(part, to);
         }
     }
 
@@ -111,11 +108,11 @@ final class Disk {
             permissions.retainAll(PosixFilePermissions.fromString("rwx------"));
         }
         Files.setPosixFilePermissions(to, permissions);
-        sync(to);
+        DurableFiles.sync(to);
     }
 
     /// Moves a file, a link or a directory tree, also to another file system. After a crash, each of the two names that
-    /// exists has the complete content.
+    /// exists has the complete content. The caller syncs both directories.
     static void move(Path from, Path to) throws IOException {
         PosixFileAttributes original = attributes(from);
         // Renaming a directory changes its entry for the parent directory.
@@ -135,40 +132,85 @@ final class Disk {
         }
     }
 
-    /// Waits until the names in a directory are on the disk: new, renamed and removed ones.
-    static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+    /// Makes a temporary file or directory private to the owner of another one.
+    static void ownLike(Path file, Path other) throws IOException {
+        ownedLike(other, Files.isDirectory(file) ? 0700 : 0600).applyTo(file);
     }
 
-    /// Gives a file the owner of another one.
-    static void ownLike(Path file, Path other, String permissions) throws IOException {
-        PosixFileAttributes theirs = Files.readAttributes(other, PosixFileAttributes.class);
-        PosixFileAttributeView ours =
-                Files.getFileAttributeView(
-                        file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-        ours.setPermissions(PosixFilePermissions.fromString(permissions));
-        if (!ours.readAttributes().owner().equals(theirs.owner())) {
-            ours.setGroup(theirs.group());
-            ours.setOwner(theirs.owner());
-        }
+    private static FileMetadata ownedLike(Path other, int mode) throws IOException {
+        FileMetadata metadata = FileMetadata.like(other).withMode(mode);
+        return Account.isProcessRoot() ? metadata : metadata.ifPermitted();
     }
 
-    /// Writes a small file for the owner of its directory.
+    /// The mode that PostgreSQL gives to directories in this data directory, which may allow group access (`initdb -g`).
+    static int directoryMode(Path data) throws IOException {
+        return (FileMetadata.like(data).mode() & 0777) == 0750 ? 0750 : 0700;
+    }
+
+    /// The metadata of a new file in this data directory.
+    static FileMetadata fileIn(Path data) throws IOException {
+        return ownedLike(data, directoryMode(data) & 0666);
+    }
+
+    /// Creates a directory with the owner and the group access of a data directory.
+    static void createDirectory(Path directory, Path data) throws IOException {
+        DurableFiles.createDirectory(directory, ownedLike(data, directoryMode(data)));
+    }
+
+    /// Creates a data directory for the owner of the directory above it.
+    static void createDataDirectory(Path data) throws IOException {
+        DurableFiles.createDirectory(data, ownedLike(nearest(data), 0700));
+    }
+
+    /// Writes a file in `state_dir` for the owner of that directory, unless the file has this content.
     static void note(Path file, String text) throws IOException {
         Path directory = Objects.requireNonNull(file.getParent());
-        boolean _ =
-                replace(
-                        directory,
-                        String.valueOf(file.getFileName()),
-                        text.getBytes(StandardCharsets.UTF_8));
+        update(
+                file,
+                text.getBytes(StandardCharsets.UTF_8),
+                ownedLike(directory, 0600).orKeptFrom(file));
     }
 
-    /// Makes a directory that PostgreSQL accepts as its own, for the owner of the one above.
-    static void directory(Path directory) throws IOException {
-        Path above = nearest(directory);
-        ownLike(Files.createDirectories(directory), above, "rwx------");
+    /// Writes a file in or below a data directory. The group can read it if it has access to that directory.
+    ///
+    /// @return false if the file had this content already
+    static boolean store(Path data, Path file, byte[] content) throws IOException {
+        Path target = target(file);
+        FileMetadata usual = fileIn(data);
+        FileMetadata kept = usual.orKeptFrom(target);
+        return update(target, content, kept.withMode(kept.mode() | (usual.mode() & 0040)));
+    }
+
+    static void store(Path data, Path file, String text) throws IOException {
+        store(data, file, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Writes a password file in a data directory. libpq would ignore it if the group could read it.
+    static void storeSecret(Path data, Path file, String text) throws IOException {
+        Path target = target(file);
+        update(
+                target,
+                text.getBytes(StandardCharsets.UTF_8),
+                fileIn(data).orKeptFrom(target).withMode(0600));
+    }
+
+    /// A symbolic link is replaced if its target cannot be, or if this process is root's, because the server's user controls it.
+    private static Path target(Path file) throws IOException {
+        Path target = Account.isProcessRoot() ? file : DurableFiles.followLinks(file);
+        return Files.isWritable(target.toAbsolutePath().getParent()) ? target : file;
+    }
+
+    private static boolean update(Path file, byte[] content, FileMetadata metadata)
+            throws IOException {
+        if (!Files.isRegularFile(file) || !Arrays.equals(Files.readAllBytes(file), content)) {
+            DurableFiles.replace(file, content, metadata);
+            return true;
+        }
+        if (!Files.isSymbolicLink(file) && FileMetadata.like(file).mode() != metadata.mode()) {
+            metadata.applyTo(file);
+            DurableFiles.sync(file);
+        }
+        return false;
     }
 
     /// This file, or the first directory above it that exists.
@@ -179,47 +221,22 @@ final class Disk {
 
     /// Removes a directory with all that is in it. Follows no link.
     static void remove(Path directory) throws IOException {
+        if (removeTree(directory)) {
+            DurableFiles.syncName(directory);
+        }
+    }
+
+    private static boolean removeTree(Path directory) throws IOException {
         if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             if (!Files.isWritable(directory)) {
                 permit(directory, "rwx------");
             }
             try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
                 for (Path entry : entries) {
-                    remove(entry);
+                    removeTree(entry);
                 }
             }
         }
-        Files.deleteIfExists(directory);
-    }
-
-    /// Gives a file its new content in one step. When this returns, that is on the disk.
-    ///
-    /// @return false if it had this content already
-    static boolean replace(Path directory, String name, byte[] content) throws IOException {
-        Path file = directory.resolve(name);
-        if (Files.isRegularFile(file) && Arrays.equals(Files.readAllBytes(file), content)) {
-            return false;
-        }
-        DiskReserve.write(
-                file, content, "rw-------", () -> replaceWithNewFile(directory, name, content));
-        if (Account.isProcessRoot()) {
-            // A file from the reserve belongs to this process.
-            ownLike(file, directory, "rw-------");
-        }
-        return true;
-    }
-
-    private static void replaceWithNewFile(Path directory, String name, byte[] content)
-            throws IOException {
-        Path part = directory.resolve(name + ".pgwatchdog");
-        Files.deleteIfExists(part);
-        try (FileChannel channel =
-                FileChannel.open(part, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            ownLike(part, directory, "rw-------");
-            Channels.newOutputStream(channel).write(content);
-            channel.force(true);
-        }
-        Files.move(part, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-        sync(directory);
+        return Files.deleteIfExists(directory);
     }
 }

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// A copy of the WAL that a rewind removes. With it, an operator can recover the transactions that the primary never got.
 ///
@@ -42,9 +43,8 @@ public record DivergedWal(
         }
         checkRoom(place, bytes - present);
         if (!Files.exists(directory.resolve(PENDING))) {
-            Disk.ownLike(Files.createDirectory(directory), real, "rwx------");
-            Disk.note(directory.resolve(PENDING), identity);
-            Disk.sync(place);
+            Disk.createDirectory(directory, real);
+            Disk.store(real, directory.resolve(PENDING), identity);
         }
         for (Path file : files) {
             Path copy = directory.resolve(Disk.name(file));
@@ -54,7 +54,8 @@ public record DivergedWal(
         }
         long timeline = ControlData.of(data).position().timeline();
         long end = new WalFiles(data).end(timeline).orElse(divergence.offset());
-        Disk.note(
+        Disk.store(
+                real,
                 directory.resolve("README"),
                 readme(real, divergence, new WalPosition(timeline, end), directory));
         return new DivergedWal(
@@ -86,8 +87,7 @@ public record DivergedWal(
 
     /// Protects the directory from later attempts, because the rewind has changed the originals.
     void seal() throws IOException {
-        Files.deleteIfExists(directory.resolve(PENDING));
-        Disk.sync(directory);
+        DurableFiles.delete(directory.resolve(PENDING));
     }
 
     /// Copies unarchived segments from before the divergence back into `pg_wal`. Recovery begins at the last common

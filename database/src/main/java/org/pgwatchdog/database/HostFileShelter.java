@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// A directory that holds the [HostFiles] while `pg_rewind` runs, which would overwrite or remove them. The files are
 /// renamed if possible, so they keep their owner and mode, and their size does not matter. After a crash at any point, each
@@ -36,8 +37,7 @@ record HostFileShelter(Path data, Path directory) {
 
     /// Moves the host's files out of the data directory.
     void moveIn() throws IOException {
-        Disk.ownLike(Files.createDirectory(directory), data, "rwx------");
-        Disk.sync(Objects.requireNonNull(directory.getParent()));
+        Disk.createDirectory(directory, data);
         for (Path file : HostFiles.in(data)) {
             try {
                 Disk.move(file, directory.resolve(Disk.name(file)));
@@ -46,9 +46,9 @@ record HostFileShelter(Path data, Path directory) {
                         .refusal(file, "cannot be moved out of the way of pg_rewind", e);
             }
         }
-        Disk.sync(directory);
-        Disk.sync(data);
-        Disk.note(directory.resolve(COMPLETE), "These files belong in " + data + ".\n");
+        DurableFiles.sync(directory);
+        DurableFiles.sync(data);
+        Disk.store(data, directory.resolve(COMPLETE), "These files belong in " + data + ".\n");
     }
 
     /// Removes the source's files from the data directory and moves the host's back. Does nothing if there is no shelter.
@@ -60,18 +60,15 @@ record HostFileShelter(Path data, Path directory) {
             for (Path file : HostFiles.in(data)) {
                 Disk.remove(file);
             }
-            Disk.sync(data);
-            Files.delete(directory.resolve(COMPLETE));
-            Disk.sync(directory);
+            DurableFiles.delete(directory.resolve(COMPLETE));
         }
         for (Path file : sheltered()) {
             Path home = data.resolve(Disk.name(file));
             Disk.remove(home);
             Disk.move(file, home);
         }
-        Disk.sync(data);
+        DurableFiles.sync(data);
         Disk.remove(directory);
-        Disk.sync(Objects.requireNonNull(directory.getParent()));
     }
 
     private List<Path> sheltered() throws IOException {

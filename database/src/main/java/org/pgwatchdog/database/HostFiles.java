@@ -96,17 +96,14 @@ final class HostFiles {
                                     lines.stream())
                             .map(line -> line + "\n")
                             .collect(Collectors.joining());
-            return Disk.replace(directory, AUTO, after.getBytes(StandardCharsets.ISO_8859_1));
+            return Disk.store(directory, file, after.getBytes(StandardCharsets.ISO_8859_1));
         }
     }
 
     /// Writes the password file that the WAL receiver reads whenever it connects.
     static void writePassword(Path directory, String password) throws IOException {
         String escaped = password.replace("\\", "\\\\").replace(":", "\\:");
-        Disk.replace(
-                directory,
-                PASSWORDS,
-                ("*:*:*:*:" + escaped + "\n").getBytes(StandardCharsets.UTF_8));
+        Disk.storeSecret(directory, directory.resolve(PASSWORDS), "*:*:*:*:" + escaped + "\n");
     }
 
     static String line(String key, String value) {

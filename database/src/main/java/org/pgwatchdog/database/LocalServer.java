@@ -14,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.CommandOutcome;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// One PostgreSQL server of this host, and all that can be done to it without SQL: start, stop, point at a primary, rewind,
 /// copy. Each step blocks, with a limit, and throws an [IOException] that says what went wrong. One step at a time.
@@ -295,7 +296,7 @@ public final class LocalServer {
         if (!foreign.isEmpty()) {
             stop();
             for (Path file : foreign.keySet()) {
-                Files.deleteIfExists(file);
+                DurableFiles.delete(file);
             }
             remedies.add(StartOverrides.NO_ARCHIVE);
         }
@@ -305,7 +306,7 @@ public final class LocalServer {
         }
         // They keep a later promotion from choosing the same timeline ID.
         for (Map.Entry<Path, String> file : foreign.entrySet()) {
-            Disk.note(file.getKey(), file.getValue());
+            Disk.store(data.path(), file.getKey(), file.getValue());
         }
         if (failure.isPresent()) {
             throw new IOException(failure.get());
@@ -480,7 +481,7 @@ public final class LocalServer {
         Path script = Files.createTempFile("pgwatchdog", ".sql");
         try {
             Files.writeString(script, sql);
-            Disk.ownLike(script, data.path(), "rw-------");
+            Disk.ownLike(script, data.path());
             List<String> words =
                     List.of(
                             "-XAtqw",
@@ -532,7 +533,7 @@ public final class LocalServer {
             Upstream upstream, int version, long bytes, BooleanSupplier stillWanted)
             throws IOException {
         if (!Files.exists(data.path())) {
-            Disk.directory(data.path());
+            Disk.createDataDirectory(data.path());
         }
         if (!journal.isPending(SwapJournal.Purpose.BASE_BACKUP)) {
             new Rewind(data, unfinished).returnFiles();
@@ -553,8 +554,8 @@ public final class LocalServer {
             }
         }
         Optional<Path> old = BaseCopy.finish(data);
-        Files.deleteIfExists(unfinished);
-        Files.deleteIfExists(copyOrder);
+        DurableFiles.delete(unfinished);
+        DurableFiles.delete(copyOrder);
         return old;
     }
 }

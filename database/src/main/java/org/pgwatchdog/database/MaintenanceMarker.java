@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// The file `maintenance` in the state directory, which records planned work on this host's servers across restarts.
 /// `primary-fence.sh` reads it, too. Thread-safe.
@@ -93,7 +94,7 @@ public record MaintenanceMarker(Path stateDirectory) {
                     deferred.add(server);
                 }
             }
-            Files.delete(list);
+            DurableFiles.delete(list);
         }
         return deferred;
     }
@@ -120,8 +121,7 @@ public record MaintenanceMarker(Path stateDirectory) {
     }
 
     private void remove() throws IOException {
-        Files.deleteIfExists(file());
-        Disk.sync(stateDirectory);
+        DurableFiles.delete(file());
     }
 
     private Optional<String> content() {

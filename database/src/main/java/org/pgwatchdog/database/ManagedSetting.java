@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// The line for `synchronous_standby_names` that pgwatchdog keeps in `postgresql.auto.conf`. A second file marks the line as
 /// pgwatchdog's, because `ALTER SYSTEM` removes comments.
@@ -19,13 +20,16 @@ record ManagedSetting(DataDirectory data) {
     }
 
     void set(String value) throws IOException {
-        Disk.note(mark(), "pgwatchdog manages " + NAME + " in " + HostFiles.AUTO + ".\n");
+        Disk.store(
+                data.path(),
+                mark(),
+                "pgwatchdog manages " + NAME + " in " + HostFiles.AUTO + ".\n");
         boolean _ = HostFiles.replaceLines(data.path(), LINE, List.of(HostFiles.line(NAME, value)));
     }
 
     void remove() throws IOException {
         boolean _ = HostFiles.replaceLines(data.path(), LINE, List.of());
-        Files.deleteIfExists(mark());
+        DurableFiles.delete(mark());
     }
 
     private Path mark() {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.time.Task;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,8 +93,13 @@ final class PermitFile {
                         directory.resolve(NAME),
                         StandardOpenOption.CREATE,
                         StandardOpenOption.WRITE)) {
+            boolean isNew = file.size() == 0;
             file.write(content, 0);
             file.truncate(content.capacity());
+            if (isNew) {
+                // After a reboot, only the existence of the file matters.
+                DurableFiles.syncName(directory.resolve(NAME));
+            }
         }
         return new PermitFile(new RandomAccessFile(directory.resolve(NAME).toFile(), "rw"), end);
     }

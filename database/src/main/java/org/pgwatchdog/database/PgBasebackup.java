@@ -62,7 +62,7 @@ final class PgBasebackup {
         }
         Path file = Files.createTempFile("pgwatchdog", ".basebackup");
         try {
-            Disk.ownLike(file, target.data(), "rw-------");
+            Disk.ownLike(file, target.data());
             output = file;
             CommandOutcome outcome =
                     programs.attemptWithErrorsIn(file, PROGRAM, words, source.password(), LIMIT);

@@ -2,7 +2,6 @@ package org.pgwatchdog.database;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import org.pgwatchdog.command.files.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -119,8 +119,8 @@ public final class PrimaryFence implements AutoCloseable {
     /// as a standby, and nothing would make it the primary again.
     public static void forget(Path stateDirectory) {
         try {
-            Files.deleteIfExists(stateDirectory.resolve(ServerList.NAME));
-            Files.deleteIfExists(stateDirectory.resolve(PermitFile.NAME));
+            DurableFiles.delete(stateDirectory.resolve(ServerList.NAME));
+            DurableFiles.delete(stateDirectory.resolve(PermitFile.NAME));
         } catch (IOException e) {
             LOG.warn("PostgreSQL may start as a standby, because a file cannot be removed", e);
         }

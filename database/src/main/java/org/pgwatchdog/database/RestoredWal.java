@@ -3,12 +3,12 @@ package org.pgwatchdog.database;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pgwatchdog.command.CommandOutcome;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// Fetches WAL segments that `pg_rewind` lacks from the archive into `pg_wal`. The option `--restore-target-wal` cannot do
 /// that: PostgreSQL 12 lacks it, 13 and 14 do not find Debian's configuration, and [StartOverrides] hide the command.
@@ -96,7 +96,7 @@ final class RestoredWal {
                         data.path().toString(),
                         script);
         Path temporary = data.path().resolve(TEMPORARY);
-        Files.deleteIfExists(temporary);
+        DurableFiles.delete(temporary);
         try {
             CommandOutcome outcome = PostgresPrograms.of(data).attempt("/bin/sh", words, "", LIMIT);
             String _ = PostgresPrograms.printed("restore_command", outcome);
@@ -104,12 +104,13 @@ final class RestoredWal {
             if (size < 1 << 20 || Long.bitCount(size) != 1) {
                 throw new IOException("restore_command has not delivered a complete segment");
             }
-            Disk.permit(temporary, "rw-------");
-            Disk.sync(temporary);
-            Disk.note(wal.resolve("archive_status/" + name + ".done"), "");
-            Files.move(temporary, wal.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+            Disk.permit(
+                    temporary, Disk.directoryMode(data.path()) == 0750 ? "rw-r-----" : "rw-------");
+            DurableFiles.sync(temporary);
+            Disk.store(data.path(), wal.resolve("archive_status/" + name + ".done"), "");
+            DurableFiles.rename(temporary, wal.resolve(name));
         } finally {
-            Files.deleteIfExists(temporary);
+            DurableFiles.delete(temporary);
         }
     }
 
@@ -127,11 +128,11 @@ final class RestoredWal {
         ServerSettings settings = new ServerSettings(data);
         Path scratch = Files.createTempDirectory("pgwatchdog");
         try {
-            Disk.ownLike(scratch, data.path(), "rwx------");
+            Disk.ownLike(scratch, data.path());
             for (String name : List.of(HostFiles.AUTO, StartOverrides.LIST)) {
                 if (Files.exists(data.path().resolve(name))) {
                     byte[] content = Files.readAllBytes(data.path().resolve(name));
-                    boolean _ = Disk.replace(scratch, name, content);
+                    Disk.store(scratch, scratch.resolve(name), content);
                 }
             }
             new StartOverrides(new DataDirectory(scratch)).removeAll();

@@ -13,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pgwatchdog.command.CommandLimits;
 import org.pgwatchdog.command.CommandOutcome;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// Removes from a stopped server the changes that its primary never received (`pg_rewind`). Blocks.
 ///
@@ -232,8 +233,7 @@ record Rewind(DataDirectory data, Path unfinished) {
     }
 
     private void markFinished() throws IOException {
-        Files.delete(unfinished);
-        Disk.sync(Objects.requireNonNull(unfinished.getParent()));
+        DurableFiles.delete(unfinished);
     }
 
     /// The directories of the tablespaces that the source has and this server has not.

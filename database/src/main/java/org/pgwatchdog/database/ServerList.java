@@ -1,18 +1,15 @@
 package org.pgwatchdog.database;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.pgwatchdog.command.DiskReserve;
+import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.command.files.FileMetadata;
 
 /// The list on the disk of servers that may not simply start as primaries again. `primary-fence.sh` reads it before
 /// PostgreSQL starts. Thread-safe; may wait for the disk.
@@ -112,22 +109,7 @@ final class ServerList {
                         .map(entry -> word(entry.getValue()) + entry.getKey() + "\n")
                         .collect(Collectors.joining());
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
-        DiskReserve.write(
-                directory.resolve(NAME), content, "rw-r--r--", () -> replaceWithNewFile(content));
-    }
-
-    private void replaceWithNewFile(byte[] content) throws IOException {
-        Path part = directory.resolve(NAME + ".new");
-        try (FileChannel channel =
-                FileChannel.open(
-                        part,
-                        StandardOpenOption.CREATE,
-                        StandardOpenOption.TRUNCATE_EXISTING,
-                        StandardOpenOption.WRITE)) {
-            channel.write(ByteBuffer.wrap(content));
-            channel.force(true);
-        }
-        Files.move(part, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
-        Disk.sync(directory);
+        Path file = directory.resolve(NAME);
+        DurableFiles.replace(file, content, FileMetadata.underUmask(0644).orKeptFrom(file));
     }
 }

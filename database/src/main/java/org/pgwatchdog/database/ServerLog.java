@@ -45,7 +45,7 @@ final class ServerLog {
         }
         try {
             if (!Files.exists(fallback)) {
-                Disk.ownLike(Files.createFile(fallback), data.path(), "rw-------");
+                Disk.ownLike(Files.createFile(fallback), data.path());
             }
             return Optional.of(fallback);
         } catch (IOException _) {

@@ -64,7 +64,7 @@ final class ServerShell {
                             + (groupAccess ? "umask 027\n" : "umask 077\n")
                             + ("cd " + quoted(data.path().toString()) + " || exit\n")
                             + ("exec /bin/sh -c " + quoted(command) + "\n"));
-            Disk.ownLike(script, data.path(), "rw-------");
+            Disk.ownLike(script, data.path());
             return PostgresPrograms.of(data)
                     .attempt("/bin/sh", List.of(script.toString()), "", limit);
         } finally {

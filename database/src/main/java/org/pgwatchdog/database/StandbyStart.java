@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.files.DurableFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,7 +56,7 @@ public final class StandbyStart {
             if (managed) {
                 Disk.note(stateDirectory.resolve(MARKER), "");
             } else {
-                Files.deleteIfExists(stateDirectory.resolve(MARKER));
+                DurableFiles.delete(stateDirectory.resolve(MARKER));
                 new MaintenanceMarker(stateDirectory).set(false);
             }
         } catch (IOException e) {

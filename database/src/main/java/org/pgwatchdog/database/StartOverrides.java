@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// Temporary lines at the end of `postgresql.auto.conf` that make a start as a standby safe.
 ///
@@ -83,8 +84,7 @@ record StartOverrides(DataDirectory data) {
             write(HostFiles.AUTO, auto);
             listed.removeIf(unwanted);
             if (listed.isEmpty()) {
-                Files.deleteIfExists(data.path().resolve(LIST));
-                Disk.sync(data.path());
+                DurableFiles.delete(data.path().resolve(LIST));
             } else {
                 write(LIST, listed);
             }
@@ -110,6 +110,7 @@ record StartOverrides(DataDirectory data) {
 
     private void write(String name, List<String> lines) throws IOException {
         String text = lines.stream().map(line -> line + "\n").collect(Collectors.joining());
-        boolean _ = Disk.replace(data.path(), name, text.getBytes(StandardCharsets.ISO_8859_1));
+        Disk.store(
+                data.path(), data.path().resolve(name), text.getBytes(StandardCharsets.ISO_8859_1));
     }
 }

@@ -3,6 +3,7 @@ package org.pgwatchdog.database;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// A durable note that pgwatchdog itself has shut a server down and means to start it again as a standby. Without it, such a
 /// server would look like one that an operator has stopped. `primary-fence.sh` reads it, too.
@@ -20,6 +21,6 @@ record StopNote(Path file) {
     }
 
     void remove() throws IOException {
-        Files.deleteIfExists(file);
+        DurableFiles.delete(file);
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// The directories that hold one database cluster. Each of them may be on a file system of its own.
 ///
@@ -88,15 +89,10 @@ record StorageLayout(Path data, SortedMap<String, Path> linked) {
         for (Path directory : directories()) {
             Path parent = Objects.requireNonNull(directory.getParent());
             if (!Files.exists(parent)) {
-                create(parent, owned);
+                Disk.createDirectory(parent, owned);
             }
-            create(directory, owned);
+            Disk.createDirectory(directory, owned);
         }
-    }
-
-    private static void create(Path directory, Path owned) throws IOException {
-        Disk.ownLike(Files.createDirectory(directory), owned, "rwx------");
-        Disk.sync(Objects.requireNonNull(directory.getParent()));
     }
 
     /// Removes the directories of a layout that [#alongside] has returned, with their contents.
@@ -135,7 +131,7 @@ record StorageLayout(Path data, SortedMap<String, Path> linked) {
 
     private static void removeIfEmpty(Path directory) throws IOException {
         try {
-            Files.deleteIfExists(directory);
+            DurableFiles.delete(directory);
         } catch (DirectoryNotEmptyException _) {
             // Trying is the only test that needs no permission to read the directory.
         }

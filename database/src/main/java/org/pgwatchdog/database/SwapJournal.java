@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// Makes two [Transfer]s recoverable: one out of the host's directories, and one into them. A file in the data directory
 /// describes both before the first change, so that the swap can be completed after a crash.
@@ -90,9 +91,7 @@ record SwapJournal(DataDirectory data) {
 
     /// Removes the file. No swap may be pending.
     void forget() throws IOException {
-        if (Files.deleteIfExists(file())) {
-            Disk.sync(data.path());
-        }
+        DurableFiles.delete(file());
     }
 
     /// After a reboot, a volume may not be mounted. Its files must not be taken for moved.
@@ -119,7 +118,7 @@ record SwapJournal(DataDirectory data) {
         put(values, "in.", swap.in());
         StringWriter text = new StringWriter();
         values.store(text, "pgwatchdog is moving the files of this server. Do not remove this.");
-        Disk.note(file(), text.toString());
+        Disk.store(data.path(), file(), text.toString());
     }
 
     private static void put(Properties values, String prefix, Transfer transfer) {

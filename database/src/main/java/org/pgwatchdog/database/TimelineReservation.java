@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// Keeps a promotion from choosing a timeline number that another server has used already.
 ///
@@ -24,11 +25,7 @@ record TimelineReservation(DataDirectory data) {
         for (long timeline = own + 1; timeline <= Math.min(highest, own + COUNT_MAX); timeline++) {
             Path file = file(timeline);
             if (!Files.exists(file)) {
-                boolean _ =
-                        Disk.replace(
-                                data.path().resolve("pg_wal"),
-                                String.valueOf(file.getFileName()),
-                                CONTENT);
+                Disk.store(data.path(), file, CONTENT);
             }
         }
     }
@@ -42,7 +39,7 @@ record TimelineReservation(DataDirectory data) {
                     || !Arrays.equals(Files.readAllBytes(file), CONTENT)) {
                 return;
             }
-            Files.delete(file);
+            DurableFiles.delete(file);
         }
     }
 

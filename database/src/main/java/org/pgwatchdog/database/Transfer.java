@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// Moves a stopped database cluster between two layouts on the same volumes. It renames the entries of each directory,
 /// because the directories themselves may be mount points. An interrupted transfer is completed by running it again.
@@ -90,8 +90,8 @@ record Transfer(StorageLayout from, StorageLayout to, Scope scope, int version) 
         for (Map.Entry<String, Path> link : to.linked().entrySet()) {
             relink(link.getKey(), link.getValue());
         }
-        Disk.sync(to.data());
-        Disk.sync(from.data());
+        DurableFiles.sync(to.data());
+        DurableFiles.sync(from.data());
         renameIfPresent(to.data(), HIDDEN_CONTROL, CONTROL);
     }
 
@@ -101,8 +101,8 @@ record Transfer(StorageLayout from, StorageLayout to, Scope scope, int version) 
                 Disk.move(entry, target.resolve(Disk.name(entry)));
             }
         }
-        Disk.sync(target);
-        Disk.sync(source);
+        DurableFiles.sync(target);
+        DurableFiles.sync(source);
     }
 
     private boolean isMoved(Path entry, Path target) throws IOException {
@@ -129,15 +129,14 @@ record Transfer(StorageLayout from, StorageLayout to, Scope scope, int version) 
             return;
         }
         Path part = to.data().resolve("link" + Disk.PART);
-        Files.deleteIfExists(part);
-        Files.move(Files.createSymbolicLink(part, target), link, StandardCopyOption.ATOMIC_MOVE);
-        Disk.sync(Objects.requireNonNull(link.getParent()));
+        DurableFiles.delete(part);
+        DurableFiles.createSymbolicLink(part, target);
+        DurableFiles.rename(part, link);
     }
 
     private static void renameIfPresent(Path data, String name, String newName) throws IOException {
         if (Files.exists(data.resolve(name))) {
-            Files.move(data.resolve(name), data.resolve(newName), StandardCopyOption.ATOMIC_MOVE);
-            Disk.sync(data.resolve("global"));
+            DurableFiles.rename(data.resolve(name), data.resolve(newName));
         }
     }
 }

@@ -38,14 +38,47 @@ is_listed() {
     grep -qxF "$1" "$state/primary-fence.servers" 2>/dev/null
 }
 
-# PostgreSQL does not read what is in this file. pgwatchdog does: empty, it means that another server is the primary.
-mark_standby() {
-    (umask 077 && printf %s "$2" >"$1/standby.signal") && sync "$1/standby.signal" "$1"
+# New files follow the group access of data directory $1 (initdb -g).
+set_umask() {
+    case $(stat -c %a "$1") in
+        *750) umask 027 ;;
+        *) umask 077 ;;
+    esac
 }
 
+# Adds the line $2 to file $1, so that a crash leaves the old or the new file (DurableFiles). If a copy cannot take the place
+# of the file, as on a full disk, the line is appended in place.
+append() {
+    target=$(readlink -f -- "$1") || return 1
+    part=$target.fence.pgwatchdog-part
+    line=$2
+    # The last line may lack its newline.
+    [ -z "$(tail -c 1 "$target" 2>/dev/null)" ] || line="
+$line"
+    rm -f "$part"
+    if ! { { [ ! -e "$target" ] || cp -a "$target" "$part"; } &&
+        printf '%s\n' "$line" >>"$part" && sync "$part" && mv -f "$part" "$target"; }; then
+        rm -f "$part"
+        printf '%s\n' "$line" >>"$target" && sync "$target" || return 1
+    fi
+    sync "${target%/*}/"
+}
+
+# PostgreSQL does not read what is in this file. pgwatchdog does: empty, it means that another server is the primary.
+mark_standby() {
+    true >"$1/standby.signal" && sync "$1/standby.signal" "$1"
+}
+
+# Even without room for the text, the server must not start as a primary.
 hold_back() {
-    mark_standby "$1" "held back by pgwatchdog
-"
+    part=$1/standby.signal.fence.pgwatchdog-part
+    if echo "held back by pgwatchdog" >"$part" && sync "$part" && mv -f "$part" "$1/standby.signal"; then
+        sync "$1"
+    else
+        rm -f "$part"
+        mark_standby "$1"
+        return 1
+    fi
 }
 
 # Sets pid to the first process of a server that runs as a primary. PostgreSQL looks for the two files when it starts: a
@@ -75,6 +108,7 @@ signal_children() {
 
 # Ends a suspended server. Whoever wants to stop it waits until its file is gone, and fails if the process ends before.
 end_server() {
+    set_umask "$1"
     hold_back "$1"
     signal_children -KILL
     sleep 0.1
@@ -95,12 +129,12 @@ is_to_stop() {
 
 # Adds a temporary line to the configuration, as StartOverrides does. pgwatchdog removes it again.
 override() {
-    grep -qxF "$1" "$data/pgwatchdog.overrides" 2>/dev/null && return
-    # The first newline ends a last line that lacks its own.
-    [ -z "$(tail -c 1 "$data/postgresql.auto.conf" 2>/dev/null)" ] || echo >>"$data/postgresql.auto.conf"
-    for file in pgwatchdog.overrides postgresql.auto.conf; do
-        (umask 077 && echo "$1" >>"$data/$file") && sync "$data/$file" "$data" || exit 1
-    done
+    if ! grep -qsxF "$1" "$data/pgwatchdog.overrides"; then
+        append "$data/pgwatchdog.overrides" "$1" || exit 1
+    elif grep -qsxF "$1" "$data/postgresql.auto.conf"; then
+        return
+    fi
+    append "$data/postgresql.auto.conf" "$1" || exit 1
 }
 
 # With manage_replication, a former primary replays only its own WAL until pgwatchdog has compared it with the current
@@ -159,7 +193,7 @@ start_unless_set_back() {
     is_set_back || exit 0
     echo "this data directory lacks commits that the cluster has acknowledged, so PostgreSQL starts read-only; see pgwatchdog status"
     # If a standby that is ahead confirmed its own position, commits would not wait until the next restart.
-    (umask 077 && printf "\nsynchronous_standby_names = 'pgwatchdog_none'\n" >>"$data/postgresql.auto.conf")
+    append "$data/postgresql.auto.conf" "synchronous_standby_names = 'pgwatchdog_none'"
     hold_back "$data"
 }
 
@@ -184,7 +218,7 @@ defer_primary_after_boot() {
     if [ ! -e "$state/manage-replication" ] || [ -e "$data/standby.signal" ] || is_disabled; then
         return
     fi
-    grep -qsxF "$data" "$state/maintenance.deferred" || printf '%s\n' "$data" >>"$state/maintenance.deferred"
+    grep -qsxF "$data" "$state/maintenance.deferred" || (umask 022 && append "$state/maintenance.deferred" "$data")
     echo "this host has booted in maintenance mode: pgwatchdog starts PostgreSQL when it has asked the other nodes"
     echo "if they cannot be reached and no other server is the primary, run: pgwatchdog maintenance on --force"
     exit 1
@@ -208,12 +242,12 @@ choose_role() {
     fi
     if cat "$state"/backend-*.restarting 2>/dev/null | grep -qxF "$data"; then
         echo "pgwatchdog was restarting this server as a standby, so PostgreSQL starts as a standby"
-        mark_standby "$data" ""
+        mark_standby "$data"
         return
     fi
     if is_listed "replaced $data"; then
         echo "another server is the primary now: PostgreSQL starts as a standby"
-        mark_standby "$data" ""
+        mark_standby "$data"
         return
     fi
     if is_listed "primary $data"; then
@@ -294,6 +328,7 @@ case $action in
             exec setpriv --reuid="$user" --regid="$(id -g "$user" 2>/dev/null || echo 65534)" --clear-groups \
                 /bin/sh "$script" start "$state" "$data"
         fi
+        set_umask "$data"
         choose_role && prepare_standby
         ;;
     guard)

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.command.Account;
+import org.pgwatchdog.command.files.FileMetadata;
 import org.pgwatchdog.session.testing.PostgresServer;
 
 /// What `primary-fence.sh` does without a pgwatchdog.
@@ -65,6 +66,40 @@ class PrimaryFenceScriptTest {
         beforeStart();
 
         assertThat(new DataDirectory(data).isHeldBack()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0700, 0750})
+    void newFilesFollowTheGroupAccessAndALinkIsKept(int mode) throws Exception {
+        Files.setAttribute(data, "unix:mode", mode);
+        Path real = Files.writeString(data.resolve("real.conf"), "recovery_target_name = 'x'");
+        Files.setAttribute(real, "unix:mode", 0660);
+        Files.createSymbolicLink(data.resolve(HostFiles.AUTO), real);
+        StandbyStart.setManaged(state, true);
+        list.add(new DataDirectory(data), ServerList.Last.REPLACED);
+
+        beforeStart();
+
+        assertThat(real).hasContent("recovery_target_name = 'x'\nrecovery_target_name = ''\n");
+        assertThat(FileMetadata.like(real).mode()).isEqualTo(0660);
+        for (String name : List.of("standby.signal", StartOverrides.LIST)) {
+            assertThat(FileMetadata.like(data.resolve(name)).mode()).isEqualTo(mode & 0666);
+        }
+    }
+
+    @Test
+    void anOverrideThatWasOnlyListedBeforeACrashIsAddedOnce() throws Exception {
+        Path auto = Files.writeString(data.resolve(HostFiles.AUTO), "recovery_target_name = 'x'\n");
+        Path listed =
+                Files.writeString(data.resolve(StartOverrides.LIST), "recovery_target_name = ''\n");
+        StandbyStart.setManaged(state, true);
+        new DataDirectory(data).markStandby();
+
+        beforeStart();
+        beforeStart();
+
+        assertThat(auto).hasContent("recovery_target_name = 'x'\nrecovery_target_name = ''\n");
+        assertThat(listed).hasContent("recovery_target_name = ''\n");
     }
 
     @Test

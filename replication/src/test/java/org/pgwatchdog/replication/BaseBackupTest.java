@@ -84,6 +84,24 @@ class BaseBackupTest {
         }
     }
 
+    @Test
+    void newStandbyGetsTheGroupAccessOfThePrimary() throws Exception {
+        try (Trio trio = new Trio().form()) {
+            trio.paused = true;
+            trio.stop(1, "fast");
+            trio.stop(0, "fast");
+            trio.sh("echo local replication all trust >>d0/pg_hba.conf; chmod -R g+rX d0");
+            trio.sh("find d1 -mindepth 1 ! -name postmaster.opts -delete; chmod g+r d1/*");
+            trio.start(0);
+
+            int version = trio.server(0).data().version();
+            assertThat(trio.server(1).copy(trio.asOwner(0), version, 0, () -> true)).isEmpty();
+
+            assertThat(trio.data(1).resolve("standby.signal")).exists();
+            assertThat(trio.sh("find d1 ! -perm -g+r ! -name pgwatchdog.pgpass")).isEmpty();
+        }
+    }
+
     private static void orderCopy(Trio trio, int id) {
         assertThat(trio.leader().carryOut(Order.of(Order.Kind.COPY, id)).failure())
                 .isEqualTo(Trouble.NONE);

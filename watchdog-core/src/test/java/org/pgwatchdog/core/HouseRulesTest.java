@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// The tidy test of the whole repository: method length, nullness and threads (CONTRIBUTING.md). It reads the sources of
+/// The tidy test of the whole repository: method length, nullness, threads and file changes (CONTRIBUTING.md). It reads the sources of
 /// all modules as text.
 final class HouseRulesTest {
     private static final int METHOD_LINES_MAX = 70;
@@ -23,6 +23,64 @@ final class HouseRulesTest {
     private static final Pattern VIRTUAL_THREAD = Pattern.compile("ofVirtual|VirtualThread");
     private static final Pattern OUTSIDE_THE_DAEMON =
             Pattern.compile("^(aws-standin|bench|itest)/|^tools/.*/(demo/|Terminal\\.java)");
+
+    private static final Pattern FILE_CHANGE =
+            Pattern.compile(
+                    "\\bFiles\\s*(\\.|::)(write|newOutputStream|newBufferedWriter|move|copy|delete|create|set)"
+                            + "|OpenOption\\.(WRITE|APPEND)|new (FileOutputStream|FileWriter|RandomAccessFile)"
+                            + "|\\.(mkdirs?|renameTo|createNewFile)\\(|toFile\\(\\)\\.delete|Redirect\\.(to|appendTo)\\(");
+
+    private static final Pattern MAY_CHANGE_FILES =
+            Pattern.compile(
+                    "^(aws-standin|bench|itest|simulator|test-runner)/|^tools/.*/demo/|/command/files/");
+
+    /// The classes that change files without `DurableFiles`, with the number of such calls and the reason.
+    private static final String DIRECT_FILE_CHANGES =
+            """
+            CommandRunner 1: the output of a program
+            ConfigValidation 4: temporary files
+            Configuration 6: temporary files
+            ControlServer 4: a socket
+            DataDirectory 4: empties and syncs standby.signal, and removes postmaster.pid
+            DirectoryRegisters 4: a draft, which DurableFiles renames
+            Disk 7: directory trees, which are synced as a whole
+            DiskReserve 6: the part of DurableFiles for full disks
+            EventFile 1: a log, which it syncs
+            FlightRecorder 2: a log, which it syncs
+            IpcSocketFile 3: a socket
+            LocalServer 3: temporary files
+            PermitFile 2: valid only until the next boot
+            PgBasebackup 2: temporary files
+            ProcessPriority 2: a file in /proc
+            RestartMark 1: a file in /run
+            RestartNote 2: valid only until the next boot
+            RestoredWal 1: temporary files
+            ServerLog 1: a log
+            ServerShell 3: temporary files
+            SpoolDirectory 3: messages between running processes
+            StateDirectoryWatch 1: a temporary file
+            VoteStore 1: overwrites and syncs one sector, because elections wait for it
+            WalArchive 3: temporary files
+            """;
+
+    /// A plain write can leave an empty file after a power failure, and a plain rename or removal can be undone by it.
+    @Test
+    void filesAreChangedThroughDurableFiles() {
+        List<String> found = new ArrayList<>();
+        for (Path file : sources()) {
+            String path = Checkout.ROOT.relativize(file).toString();
+            if (path.contains("/src/main/") && !MAY_CHANGE_FILES.matcher(path).find()) {
+                long calls = FILE_CHANGE.matcher(Checkout.read(file)).results().count();
+                if (calls > 0) {
+                    found.add(path.replaceAll(".*/|\\.java", "") + " " + calls);
+                }
+            }
+        }
+        assertThat(found)
+                .as("use DurableFiles, or give the reason in DIRECT_FILE_CHANGES")
+                .containsExactlyInAnyOrderElementsOf(
+                        DIRECT_FILE_CHANGES.replaceAll(":.*", "").lines().toList());
+    }
 
     @Test
     void methodsStaySmall() {

@@ -2,7 +2,6 @@ package org.pgwatchdog.daemon.bridge;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.core.model.BackendState;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.daemon.files.OwnFiles;
@@ -98,7 +98,7 @@ final class StoredBackendStatus {
     /// Removes the file, which would be out of date if `bridge_primary_only` were turned on again.
     void discard() {
         try {
-            Files.deleteIfExists(file);
+            DurableFiles.delete(file);
         } catch (IOException e) {
             LOG.debug("could not remove {}", file, e);
         }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.daemon.files.OwnFiles;
 import org.slf4j.Logger;
@@ -51,8 +52,8 @@ final class StrayPromotionMarkers {
             for (int id : backends) {
                 if (mistaken.contains(id)) {
                     OwnFiles.replace(fileOf(id), "");
-                } else if (Files.deleteIfExists(fileOf(id))) {
-                    OwnFiles.syncDirectory(directory);
+                } else {
+                    DurableFiles.delete(fileOf(id));
                 }
             }
             return true;

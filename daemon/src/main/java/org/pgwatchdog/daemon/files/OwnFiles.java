@@ -8,16 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.pgwatchdog.command.DiskReserve;
+import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.command.files.FileMetadata;
 
 /// The files of this daemon in `state_dir`. That may be a directory to which everybody may write (`/tmp`), where others can
 /// put a link or a file of their own in the place of ours.
@@ -54,29 +52,9 @@ public final class OwnFiles {
     }
 
     /// Gives a file its new content in one step. When this returns, the content survives a power failure.
-    /// On a full file system, it uses the [DiskReserve].
     public static void replace(Path file, String text) throws IOException {
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
-        DiskReserve.write(file, content, "rw-------", () -> replaceWithNewFile(file, content));
-    }
-
-    private static void replaceWithNewFile(Path file, byte[] content) throws IOException {
-        Path next = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(next);
-        try (FileChannel out =
-                open(next, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE))) {
-            Channels.newOutputStream(out).write(content);
-            out.force(false);
-        }
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-        syncDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent()));
-    }
-
-    /// Waits until the names in a directory are on the disk, so that they survive a power failure.
-    public static void syncDirectory(Path directory) throws IOException {
-        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-            names.force(true);
-        }
+        DurableFiles.replace(file, content, FileMetadata.PRIVATE.orKeptFrom(file));
     }
 
     /// Requires a plain file. In a directory to which others may write it must also be this user's.
@@ -99,24 +77,11 @@ public final class OwnFiles {
         if (!Boolean.TRUE.equals(attributes.get("isRegularFile"))
                 || !Integer.valueOf(1).equals(attributes.get("nlink"))
                 || !(attributes.get("uid") instanceof Integer owner)
-                || !Integer.toUnsignedString(owner).equals(self())) {
+                || owner != FileMetadata.processUid()) {
             throw new IOException(
                     file
                             + " is not a regular file owned by the daemon's user; remove it, or set"
                             + " state_dir to a directory that only this user may write to");
-        }
-    }
-
-    /// The user id that the files of this process get: the fourth number after `Uid:`. The JDK class that knows it is
-    /// not in the packaged runtime.
-    private static String self() throws IOException {
-        try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
-            return lines.filter(line -> line.startsWith("Uid:"))
-                    .map(line -> line.split("\\s+"))
-                    .filter(words -> words.length > 4)
-                    .map(words -> words[4])
-                    .findFirst()
-                    .orElseThrow(() -> new IOException("/proc/self/status contains no user ID"));
         }
     }
 }

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.daemon.files.OwnFiles;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 
@@ -133,6 +133,9 @@ final class EventFile implements AutoCloseable {
         try {
             OwnFiles.require(file);
             bytes = opened.size();
+            if (bytes == 0) {
+                DurableFiles.syncName(file);
+            }
             opened.position(bytes);
             endLine(opened);
         } catch (IOException refused) {
@@ -160,8 +163,7 @@ final class EventFile implements AutoCloseable {
     private FileChannel rotate() throws IOException {
         force();
         close();
-        Files.move(
-                file, former, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.rename(file, former);
         FileChannel fresh = open();
         entries = 0;
         return fresh;

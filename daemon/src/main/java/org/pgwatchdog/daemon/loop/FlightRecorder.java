@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.core.model.MonotonicTime;
 
@@ -102,6 +103,8 @@ public final class FlightRecorder<E, F> {
         try (BufferedWriter writer = newPrivateFile(file)) {
             write(writer, header);
         }
+        DurableFiles.sync(file);
+        DurableFiles.syncName(file);
     }
 
     /// Writes a dump to `out`.

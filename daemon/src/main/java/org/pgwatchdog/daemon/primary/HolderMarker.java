@@ -2,9 +2,9 @@ package org.pgwatchdog.daemon.primary;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.daemon.files.OwnFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +50,7 @@ public final class HolderMarker {
 
     void clear() {
         try {
-            var _ = Files.deleteIfExists(file);
+            DurableFiles.delete(file);
         } catch (IOException e) {
             LOG.warn("cannot remove {}: {}", file, e.toString());
         }

@@ -9,13 +9,13 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.DiskReserve;
+import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.VoteRecord;
@@ -155,7 +155,7 @@ public final class VoteStore implements AutoCloseable {
         FileChannel opened =
                 OwnFiles.open(file, Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE));
         if (isNew) {
-            OwnFiles.syncDirectory(Objects.requireNonNull(file.toAbsolutePath().getParent()));
+            DurableFiles.syncName(file);
         }
         return opened;
     }

@@ -6,12 +6,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.pgwatchdog.daemon.files.OwnFiles;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// Registers in a shared directory. Each is a subdirectory with one empty file, whose *name* is the text.
 ///
@@ -57,11 +56,10 @@ record DirectoryRegisters(Path root) implements Registers {
             return create(register, text) ? Optional.of(text) : Optional.empty();
         }
         try {
-            rename(register.resolve(version.get()), register.resolve(text));
+            DurableFiles.rename(register.resolve(version.get()), register.resolve(text));
         } catch (NoSuchFileException _) {
             return Optional.empty();
         }
-        OwnFiles.syncDirectory(register);
         return Optional.of(text);
     }
 
@@ -69,8 +67,8 @@ record DirectoryRegisters(Path root) implements Registers {
         Path draft = Files.createDirectory(root.resolve(".new-" + UUID.randomUUID()));
         try {
             Files.createFile(draft.resolve(text));
-            OwnFiles.syncDirectory(draft);
-            rename(draft, register);
+            DurableFiles.sync(draft);
+            DurableFiles.rename(draft, register);
         } catch (FileSystemException refused) {
             if (list(register).isEmpty()) {
                 throw refused;
@@ -80,11 +78,6 @@ record DirectoryRegisters(Path root) implements Registers {
             Files.deleteIfExists(draft.resolve(text));
             Files.deleteIfExists(draft);
         }
-        OwnFiles.syncDirectory(root);
         return true;
-    }
-
-    private static void rename(Path from, Path to) throws IOException {
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
     }
 }

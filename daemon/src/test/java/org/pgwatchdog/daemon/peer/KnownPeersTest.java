@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,13 +22,12 @@ class KnownPeersTest {
         Path obstacle =
                 Files.createDirectories(
                         directory.resolve("pgwatchdog-9000.peers").resolve("obstacle"));
-        Path attempt = directory.resolve("pgwatchdog-9000.peers.new");
-        try (KnownPeers known = KnownPeers.read(directory, 9000)) {
+        try (var watcher = directory.getFileSystem().newWatchService();
+                KnownPeers known = KnownPeers.read(directory, 9000)) {
+            // A failed attempt removes its temporary file.
+            directory.register(watcher, StandardWatchEventKinds.ENTRY_DELETE);
             assertThat(known.remember(PEER, KnownPeers.Kind.TLS)).isTrue();
-            while (!Files.exists(attempt)) {
-                Thread.sleep(20);
-            }
-            Thread.sleep(200);
+            watcher.take();
             Files.delete(obstacle);
             Files.delete(directory.resolve("pgwatchdog-9000.peers"));
             while (!Files.exists(directory.resolve("pgwatchdog-9000.peers"))) {

@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.PidFiles;
+import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.command.files.FileMetadata;
 import org.pgwatchdog.core.model.BackendState;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.slf4j.Logger;
@@ -90,12 +91,11 @@ public record PoolTraces(Path pidFile, Path statusFile) {
                                 : line);
             }
             if (!wanted.equals(lines)) {
-                // In place, so that it still belongs to pgpool's user.
-                Files.write(
+                String text = String.join("\n", wanted) + "\n";
+                DurableFiles.edit(
                         statusFile,
-                        wanted,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.TRUNCATE_EXISTING);
+                        text.getBytes(StandardCharsets.ISO_8859_1),
+                        FileMetadata.PRIVATE);
                 LOG.info(
                         "Pgpool-II will start with the cluster's backend status"
                                 + " backends={} file={}",

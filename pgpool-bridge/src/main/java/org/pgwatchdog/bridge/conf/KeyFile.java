@@ -1,12 +1,13 @@
 package org.pgwatchdog.bridge.conf;
 
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.command.files.FileMetadata;
 
 /// The content of the file that `wd_authkey = 'file:PATH'` names. While the cluster's key is being changed, the file has a
 /// second line with a key that is accepted as well, so that one write changes both. [#toString] reveals no key.
@@ -76,18 +77,10 @@ public record KeyFile(String key, Stage stage, String other) {
                 });
     }
 
-    /// Replaces the text of a small file with a secret, and waits until it is on the disk. The daemon owns such a file but
-    /// not its directory, so it cannot rename a new file into place. A single write covers all of the old text, padded with
-    /// line ends, which readers ignore. The file is therefore never empty, and never has a rest of the old text.
+    /// Replaces the text of a small file with a secret, and waits until it is on the disk. The directory need not be writable.
     public static void overwrite(Path file, String text) throws IOException {
-        String line = text + "\n";
-        int length = line.getBytes(StandardCharsets.UTF_8).length;
-        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-            int padding = Math.clamp(open.length() - length, 0, ConfLimits.SECRET_BYTES_MAX);
-            open.write((line + "\n".repeat(padding)).getBytes(StandardCharsets.UTF_8));
-            open.getFD().sync();
-            open.setLength(length);
-        }
+        DurableFiles.edit(
+                file, (text + "\n").getBytes(StandardCharsets.UTF_8), FileMetadata.PRIVATE);
     }
 
     @Override

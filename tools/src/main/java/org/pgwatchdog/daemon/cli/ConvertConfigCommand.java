@@ -1,21 +1,15 @@
 package org.pgwatchdog.daemon.cli;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.ConfConversion;
@@ -24,6 +18,8 @@ import org.pgwatchdog.bridge.conf.ConversionResult;
 import org.pgwatchdog.bridge.conf.OldRelease;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.command.files.FileMetadata;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -160,14 +156,9 @@ final class ConvertConfigCommand implements Callable<Integer> {
 
     /// Writes a new file with the permissions of the old one, because it may contain passwords.
     private static void write(Path old, Path file, byte[] content) throws IOException {
-        var access = PosixFilePermissions.asFileAttribute(Files.getPosixFilePermissions(old));
-        try (OutputStream stream =
-                Channels.newOutputStream(
-                        Files.newByteChannel(
-                                file,
-                                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                                access))) {
-            stream.write(content);
+        var metadata = FileMetadata.underUmask(FileMetadata.like(old).mode());
+        try {
+            DurableFiles.create(file, content, metadata);
         } catch (FileAlreadyExistsException _) {
             throw new IOException(
                     file + " already exists; remove it, or specify another name with -o");

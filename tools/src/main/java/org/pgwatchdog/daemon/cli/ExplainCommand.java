@@ -1,9 +1,11 @@
 package org.pgwatchdog.daemon.cli;
 
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.command.files.FileMetadata;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.explain.StoryPage;
@@ -102,7 +104,9 @@ final class ExplainCommand extends DaemonCommand {
 
     private static ControlAnswer write(ControlAnswer story, Path file) {
         try {
-            Files.writeString(file, StoryPage.of(story.data(), story.text()));
+            String page = StoryPage.of(story.data(), story.text());
+            DurableFiles.edit(
+                    file, page.getBytes(StandardCharsets.UTF_8), FileMetadata.underUmask(0666));
             return ControlAnswer.done("written to " + file);
         } catch (IOException failed) {
             return ControlAnswer.failed("cannot write " + file + ": " + failed);

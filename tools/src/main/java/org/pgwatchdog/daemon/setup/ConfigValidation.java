@@ -12,6 +12,8 @@ import java.util.TreeMap;
 import org.pgwatchdog.bridge.conf.ReplicationSettings;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.command.files.FileMetadata;
 
 /// Validates the planned configuration before anything is written.
 final class ConfigValidation {
@@ -100,7 +102,8 @@ final class ConfigValidation {
                                 "file:" + request.inHost(copied),
                                 "file:" + directory.resolve(copied.getFileName()));
             }
-            Files.write(FileChange.createPrivate(copy), text.getBytes(StandardCharsets.ISO_8859_1));
+            DurableFiles.create(
+                    copy, text.getBytes(StandardCharsets.ISO_8859_1), FileMetadata.PRIVATE);
         }
     }
 }

@@ -5,10 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -16,6 +12,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.Account;
+import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.command.files.FileMetadata;
 
 /// A file that gets new content.
 final class FileChange {
@@ -48,19 +46,6 @@ final class FileChange {
     /// The bytes of a file as Latin-1 characters; empty if there is no such file.
     static String read(Path file) throws IOException {
         return Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
-    }
-
-    /// Creates a file that only its owner can read.
-    static Path createPrivate(Path file) throws IOException {
-        return Files.createFile(
-                file,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    }
-
-    static void giveTo(String user, Path file) throws IOException {
-        Files.setOwner(
-                file,
-                file.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(user));
     }
 
     /// The readers of a new file.
@@ -143,15 +128,10 @@ final class FileChange {
         try {
             Optional<Path> copy =
                     isPools && Files.exists(file) ? Optional.of(copyOf()) : Optional.empty();
-            boolean isNew = !Files.exists(file);
-            if (isNew) {
-                Files.createDirectories(file.toAbsolutePath().getParent());
-                createPrivate(file);
-            }
-            Files.write(file, content);
-            if (isNew) {
-                admit();
-            }
+            DurableFiles.createDirectories(
+                    Objects.requireNonNull(file.toAbsolutePath().getParent()));
+            DurableFiles.edit(
+                    file, content, Files.exists(file) ? FileMetadata.PRIVATE : metadataOfNewFile());
             return copy;
         } catch (FileSystemException failed) {
             throw new IOException(
@@ -167,8 +147,9 @@ final class FileChange {
 
     private Path copyOf() throws IOException {
         Path named = backedUp();
-        return Files.copy(
-                file, copy(named, copiesOf(named).size() + 1), StandardCopyOption.COPY_ATTRIBUTES);
+        Path copy = copy(named, copiesOf(named).size() + 1);
+        DurableFiles.copy(file, copy);
+        return copy;
     }
 
     /// The file beside which the backup is made: the target of a link if the link's own directory cannot be written.
@@ -190,28 +171,25 @@ final class FileChange {
         return file.resolveSibling(file.getFileName() + ending);
     }
 
-    private void admit() throws IOException {
-        switch (access) {
-            case Access.Open _ ->
-                    Files.setPosixFilePermissions(
-                            file, PosixFilePermissions.fromString("rw-r--r--"));
-            case Access.Private _ -> {}
-            case Access.Secret(String user) -> giveTo(user, file);
-            case Access.Like(Path other) -> {
-                PosixFileAttributes theirs = Files.readAttributes(other, PosixFileAttributes.class);
-                PosixFileAttributeView ours =
-                        Files.getFileAttributeView(file, PosixFileAttributeView.class);
-                try {
-                    ours.setGroup(theirs.group());
-                    ours.setPermissions(theirs.permissions());
-                    ours.setOwner(theirs.owner());
-                } catch (FileSystemException refused) {
-                    // Only root can give a file away. The writer keeps it, and can read it.
-                    if (writer.isEmpty()) {
-                        throw refused;
-                    }
-                }
-            }
+    private FileMetadata metadataOfNewFile() throws IOException {
+        return switch (access) {
+            case Access.Open _ -> FileMetadata.ownedBy(FileMetadata.processUid(), 0644);
+            case Access.Private _ -> FileMetadata.PRIVATE;
+            case Access.Secret(String user) -> FileMetadata.ownedBy(uidOf(user), 0600);
+            // Only root can give a file away. Another writer keeps it, and can read it.
+            case Access.Like(Path other) ->
+                    writer.isEmpty()
+                            ? FileMetadata.like(other)
+                            : FileMetadata.like(other).ifPermitted();
+        };
+    }
+
+    /// A unit may name its user by number.
+    static int uidOf(String user) throws IOException {
+        Optional<Account> account = Account.named(user);
+        if (account.isEmpty() && !user.matches("[0-9]{1,9}")) {
+            throw new IOException("user " + user + " does not exist");
         }
+        return account.map(Account::uid).orElseGet(() -> Integer.valueOf(user));
     }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.daemon.service.ServiceUser;
 
 /// Creates the files of a Pgpool-II whose package ships only samples, as that of the PostgreSQL project does.
@@ -79,7 +80,10 @@ record PoolSamples(SetupRequest request, Path directory) {
             return planner.plan(directory.resolve(MAIN));
         } catch (SetupRefusal | IOException e) {
             for (Path file : missing) {
-                Files.deleteIfExists(file);
+                boolean _ =
+                        Delegates.as(
+                                Delegates.ofThisHost().forLocation(file),
+                                () -> DurableFiles.delete(file));
             }
             throw e;
         }

@@ -6,17 +6,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.command.files.FileMetadata;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
 import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.replication.Prerequisites;
@@ -232,16 +232,16 @@ final class RolePasswords {
     }
 
     private static String closeToOthers(Path file, Path poolFile) throws IOException {
-        Set<PosixFilePermission> rights = Files.getPosixFilePermissions(file);
-        if (!rights.remove(PosixFilePermission.OTHERS_READ)) {
+        int mode = FileMetadata.like(file).mode();
+        if ((mode & 0004) == 0) {
             return "";
         }
-        rights.add(PosixFilePermission.GROUP_READ);
         ServiceUser user =
                 ServiceUser.ofThisHost()
                         .orElse(new ServiceUser(Files.getOwner(poolFile).getName()));
-        FileChange.giveTo(user.name(), file);
-        Files.setPosixFilePermissions(file, rights);
+        FileMetadata.ownedBy(FileChange.uidOf(user.name()), (mode & ~0004) | 0040)
+                .applyTo(DurableFiles.followLinks(file));
+        DurableFiles.sync(file);
         return "changed: only " + user.name() + " may read " + file;
     }
 }

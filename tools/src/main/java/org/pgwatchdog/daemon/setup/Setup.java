@@ -16,6 +16,7 @@ import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.Account;
+import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.service.BootUnits;
 import org.pgwatchdog.daemon.service.ServiceUser;
@@ -285,7 +286,7 @@ public final class Setup {
         actions.replaceAll(action -> action.by(reader));
         shutdownUnit.ifPresent(actions::add);
         obsolete.forEach(
-                file -> actions.add(() -> Files.deleteIfExists(file) ? "removed: " + file : ""));
+                file -> actions.add(() -> DurableFiles.delete(file) ? "removed: " + file : ""));
         actions.add(SetupPlan.Action.telling(key::announcement));
         var plan = new SetupPlan(report, due, actions, next(postgres, result.settings(), due));
         return !plan.changesHost() && isInService(postgres, result.settings())

@@ -3,10 +3,10 @@ package org.pgwatchdog.daemon.setup;
 import static org.pgwatchdog.daemon.failover.DerivedLogins.PRIVILEGED_ROLE;
 
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
@@ -45,7 +45,7 @@ final class SharedFiles {
             return store(dataDirectory, PRIMARY_IP, address.get() + "\n");
         }
         return () -> {
-            Files.deleteIfExists(dataDirectory.resolve(PRIMARY_IP));
+            DurableFiles.delete(dataDirectory.resolve(PRIMARY_IP));
             return "";
         };
     }

@@ -6,6 +6,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.files.DurableFiles;
 
 /// Enables `pgwatchdog-shutdown.service` with the same link that `systemctl enable` creates.
 ///
@@ -33,8 +34,9 @@ record ShutdownUnit(SetupRequest request, Path unit) implements SetupPlan.Action
 
     @Override
     public String run() throws IOException {
-        Path link = Files.createDirectories(request.root().resolve(WANTS)).resolve(NAME);
-        Files.createSymbolicLink(link, Path.of(request.inHost(unit)));
+        Path wants = request.root().resolve(WANTS);
+        DurableFiles.createDirectories(wants);
+        DurableFiles.createSymbolicLink(wants.resolve(NAME), Path.of(request.inHost(unit)));
         return "enabled: " + NAME;
     }
 }
