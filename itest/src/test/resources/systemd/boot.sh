@@ -1,8 +1,8 @@
 #!/bin/sh
 # Process 1 of new namespaces (pid, mount, ipc, uts, cgroup) on its way to being systemd. Its root is
 # LOWER, this machine's or another system's, with a layer in memory on top, so that nothing it writes gets out, and all of
-# it is gone with the last process. With a directory DISK, the layer is kept there for the next boot, and the host starts its
-# enabled services.
+# it is gone with the last process. With DISK, a directory or an ext4 image, the layer is kept there for the next boot, and the host
+# starts its enabled services.
 # The journal is written to the directory JOURNAL, so that it outlasts the host.
 #   boot.sh NAME CHECKOUT LOWER JOURNAL [DISK]
 set -eu
@@ -12,6 +12,15 @@ mount --make-rprivate /
 layer=/mnt
 mount -t tmpfs -o mode=755 tmpfs "$layer"
 root=$layer/root
+image=
+if [ -f "$disk" ]; then
+    image=$disk disk=$layer/disk
+    # Until the kernel has released the device of the previous boot, mount would use it again.
+    while [ -n "$(losetup -j "$image")" ]; do sleep 0.05; done
+    mkdir "$disk"
+    # The last two options keep ext4 from flushing what no program has synced.
+    mount -t ext4 -o loop,discard,noinit_itable,noauto_da_alloc,commit=600 "$image" "$disk"
+fi
 if [ -n "$disk" ]; then target=multi-user.target; else target=basic.target disk=$layer; fi
 if [ -d "$disk/upper" ]; then first_boot=''; else first_boot=yes; fi
 mkdir -p "$disk/upper" "$disk/work" "$root"
@@ -23,6 +32,11 @@ mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
 for directory in run tmp; do
     mount -t tmpfs -o "mode=$([ $directory = tmp ] && echo 1777 || echo 755)" tmpfs "$root/$directory"
 done
+if [ -n "$image" ]; then
+    # For VolatileDisk.
+    mkdir "$root/run/disk"
+    mount --bind "$disk" "$root/run/disk"
+fi
 mkdir -p "$root/run/log/journal"
 mount --bind "$journal" "$root/run/log/journal"
 mount -t tmpfs -o mode=755 tmpfs "$root/dev"
@@ -63,10 +77,15 @@ if [ -n "$first_boot" ]; then
     : >"$root/etc/fstab"
     rm -f "$root/etc/machine-id"
     tr -d - </proc/sys/kernel/random/uuid >"$root/etc/machine-id"
+    if [ -n "$image" ]; then
+        # As on a real host, dpkg syncs what it installs.
+        find "$root/etc/dpkg" -type f -exec sed -i /^force-unsafe-io/d {} +
+        sync -f "$disk"
+    fi
 fi
 hostname "$name"
 
-mkdir "$root/old-root"
+mkdir -p "$root/old-root"
 cd "$root"
 pivot_root . old-root
 exec chroot . /bin/sh -c 'umount -l /old-root && rmdir /old-root &&

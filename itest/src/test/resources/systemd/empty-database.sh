@@ -20,5 +20,6 @@ else
         mv "$part" "$archive"
     fi
 fi
+sync -f .
 systemctl daemon-reload
 systemctl start postgresql

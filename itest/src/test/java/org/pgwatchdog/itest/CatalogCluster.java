@@ -79,7 +79,11 @@ final class CatalogCluster implements AutoCloseable {
 
     /// Runs a script as root on each of the hosts. It can use the definitions in `operator/changes.sh`, and must succeed.
     void sh(Hosts hosts, String script) {
-        ids(hosts).forEach(id -> installed.sh(id, withDefinitions(id, script)));
+        for (int id : ids(hosts)) {
+            installed.sh(id, withDefinitions(id, script));
+            // The change must survive the power failure that follows.
+            installed.machine(id).sync();
+        }
     }
 
     /// Repeats a script until it has succeeded on each of the hosts.

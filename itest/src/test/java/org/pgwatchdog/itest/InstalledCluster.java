@@ -27,6 +27,7 @@ import org.pgwatchdog.itest.net.WorkingDirectory;
 import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.ManualPage;
 import org.pgwatchdog.itest.systemd.SystemdHost;
+import org.pgwatchdog.itest.systemd.VolatileDisk;
 
 /// Debian hosts `pg1`, `pg2` and so on, with systemd, on which a test installs the package and types the commands of the manual.
 /// Hosts are numbered from zero, as nodes and backends are.
@@ -92,7 +93,7 @@ final class InstalledCluster implements AutoCloseable {
         }
     }
 
-    /// Boots hosts that keep their files when they lose power, for [#powerOn].
+    /// Boots hosts that keep their synced files when they lose power, for [#powerOn].
     static InstalledCluster withDisks(int count) throws IOException {
         return new InstalledCluster(count, 0, true, THIS_SYSTEM);
     }
@@ -108,7 +109,7 @@ final class InstalledCluster implements AutoCloseable {
     }
 
     private SystemdHost bootFromDisk(int id) {
-        Path disk = disks.orElseThrow().directory("pg" + (id + 1));
+        Path disk = VolatileDisk.in(disks.orElseThrow().directory("pg" + (id + 1)));
         return SystemdHost.boot(network.host(id), root, disk);
     }
 
@@ -127,6 +128,7 @@ final class InstalledCluster implements AutoCloseable {
         // Their System V links exist already, and renewing them would reload systemd four times.
         machine.run("env", "SYSTEMCTL_SKIP_SYSV=1", "systemctl", "enable", "postgresql", "pgpool2")
                 .orThrow();
+        machine.sync();
         return machine;
     }
 

@@ -22,7 +22,7 @@ class RpmLayoutIT {
             for (int id : cluster.backends()) {
                 cluster.type(
                         id,
-                        "/checkout/itest/src/test/resources/operator/rpm-layout.sh; dpkg -i pgwatchdog_*.deb");
+                        "/checkout/itest/src/test/resources/operator/rpm-layout.sh; sync -f /; dpkg -i pgwatchdog_*.deb");
                 assertThat(cluster.type(id, PAGE, "To see the changes without making them"))
                         .contains("pgpool.conf: created from its sample", "next: " + start.strip());
             }

@@ -84,7 +84,7 @@ public final class SystemdHost implements AutoCloseable {
         return new SystemdHost(host, root, Optional.empty());
     }
 
-    /// The same for a host that can be booted again: it keeps its changes in the directory `disk`, and starts the services that
+    /// The same for a host that can be booted again: it keeps its changes on `disk`, a directory or a [VolatileDisk], and starts the services that
     /// were enabled on it.
     public static SystemdHost boot(Netns host, Path root, Path disk) {
         return new SystemdHost(host, root, Optional.of(disk));
@@ -200,6 +200,11 @@ public final class SystemdHost implements AutoCloseable {
         requests.expectExit();
     }
 
+    /// Writes all files to the host's disk, so that the preparations of a test survive a power failure.
+    public void sync() {
+        run("sync", "-f", "/").orThrow();
+    }
+
     /// A file of the running host, as this machine sees it.
     public Path path(String onHost) {
         return Path.of("/proc", String.valueOf(systemd), "root", onHost);
@@ -219,6 +224,11 @@ public final class SystemdHost implements AutoCloseable {
                 // Read first, because systemd may log the daemon's death before it is killed
                 // itself.
                 exits = requests.unrequested(journal.exitsOf(ShippedUnit.NAME));
+                if (namespaces.isAlive() && disk.filter(Files::isRegularFile).isPresent()) {
+                    // No process may see the errors of the disk.
+                    group.setFrozen(true);
+                    VolatileDisk.cutPower(this);
+                }
             } finally {
                 namespaces.destroyForcibly();
                 group.close();
