@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
+import org.pgwatchdog.command.shell.ShellWord;
 
 /// Finds files whose permissions would stop a rewind or a base backup half way. The dry run of `pg_rewind` does not find
 /// them, because it opens no file for writing.
@@ -109,7 +110,7 @@ final class FileAccess {
                 "run as root: chown -R "
                         + server.owner().getName()
                         + " "
-                        + ServerShell.quoted(file.toString()));
+                        + ShellWord.quoted(file.toString()));
     }
 
     private static RewindRefusal refusal(Path file, String problem) throws IOException {

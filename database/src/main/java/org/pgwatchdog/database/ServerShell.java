@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.pgwatchdog.command.CommandOutcome;
+import org.pgwatchdog.command.shell.ShellWord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +45,7 @@ final class ServerShell {
                         Pattern.compile("\0")
                                 .splitAsStream(new String(bytes, StandardCharsets.UTF_8))
                                 .filter(entry -> VARIABLE.matcher(entry).lookingAt())
-                                .map(entry -> "command export " + quoted(entry) + "\n")
+                                .map(entry -> "command export " + ShellWord.quoted(entry) + "\n")
                                 .collect(Collectors.joining());
             }
         } catch (IOException e) {
@@ -62,17 +63,13 @@ final class ServerShell {
                     script,
                     exports
                             + (groupAccess ? "umask 027\n" : "umask 077\n")
-                            + ("cd " + quoted(data.path().toString()) + " || exit\n")
-                            + ("exec /bin/sh -c " + quoted(command) + "\n"));
+                            + ("cd " + ShellWord.quoted(data.path().toString()) + " || exit\n")
+                            + ("exec /bin/sh -c " + ShellWord.quoted(command) + "\n"));
             Disk.ownLike(script, data.path());
             return PostgresPrograms.of(data)
                     .attempt("/bin/sh", List.of(script.toString()), "", limit);
         } finally {
             Files.delete(script);
         }
-    }
-
-    static String quoted(String word) {
-        return "'" + word.replace("'", "'\\''") + "'";
     }
 }

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.shell.ShellWord;
 import org.pgwatchdog.replication.ServerProfile.Source;
 
 /// What the primary's databases need from a host, and what a base backup does not bring: directories for the tablespaces,
@@ -111,13 +112,13 @@ final class HostRequirements {
                                 subject
                                         + " does not exist on this host, or PostgreSQL's user cannot reach it",
                                 "mount its volume if it has one, then run: install -d -o postgres -g postgres -m 700 "
-                                        + shellWord(location)));
+                                        + ShellWord.of(location)));
             } else if (!Files.isWritable(directory) || !Files.isReadable(directory)) {
                 found.add(
                         Difference.error(
                                 subject + " is not writable for PostgreSQL's user on this host",
                                 "make sure that its volume is writable, then run: chown postgres: %1$s && chmod 700 %1$s"
-                                        .formatted(shellWord(location))));
+                                        .formatted(ShellWord.of(location))));
             } else if (!entries(directory, "PG_" + version + "_*").isEmpty()
                     && !isLinked(directory, data)) {
                 found.add(
@@ -150,10 +151,6 @@ final class HostRequirements {
             }
         }
         return found;
-    }
-
-    private static String shellWord(String text) {
-        return text.matches("[\\w/.,:=+@-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
     /// The libraries, extensions and locales that this host lacks.

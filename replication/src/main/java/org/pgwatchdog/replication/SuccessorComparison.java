@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.shell.ShellWord;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.replication.ServerProfile.Source;
 import org.pgwatchdog.replication.hba.HbaFile;
@@ -103,8 +104,8 @@ record SuccessorComparison(
         }
         return Difference.warning(
                 difference.text(),
-                "to use the primary's value everywhere, run: pgwatchdog database set %s '%s'"
-                        .formatted(name, wanted.text().replace("'", "'\\''")));
+                "to use the primary's value everywhere, run: pgwatchdog database set %s %s"
+                        .formatted(name, ShellWord.quoted(wanted.text())));
     }
 
     /// The primary's rules are not needed if this server accepts everybody.

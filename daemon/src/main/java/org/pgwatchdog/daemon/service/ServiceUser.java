@@ -9,6 +9,7 @@ import java.util.Optional;
 import org.pgwatchdog.command.Account;
 import org.pgwatchdog.command.CommandLine;
 import org.pgwatchdog.command.CommandRunner;
+import org.pgwatchdog.command.shell.ShellWord;
 
 /// The user as whom systemd runs the daemon of this host. Root reads every file, this user may not.
 public record ServiceUser(String name) {

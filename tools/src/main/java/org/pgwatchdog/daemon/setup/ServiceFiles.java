@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.bridge.conf.StandardFiles;
+import org.pgwatchdog.command.shell.ShellWord;
 import org.pgwatchdog.daemon.service.ServiceUser;
-import org.pgwatchdog.daemon.service.ShellWord;
 
 /// Configures the packaged service if pgpool.conf is not at the usual path, or if pgpool runs as another user than
 /// usual.

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.shell.ShellWord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +54,7 @@ public final class ServiceGuard implements Guard {
             Optional<String> address,
             List<String> release,
             Consumer<Boolean> watches) {
-        String words = release.stream().map(ServiceGuard::quoted).collect(Collectors.joining(" "));
+        String words = release.stream().map(ShellWord::quoted).collect(Collectors.joining(" "));
         String introduction =
                 address.map(ip -> "address " + ip + "\n").orElse("")
                         + (words.isEmpty() ? "" : "release " + words + "\n");
@@ -72,11 +73,6 @@ public final class ServiceGuard implements Guard {
                 throw new IOException("the guard exited immediately");
             }
         }
-    }
-
-    /// Quotes a text as one word for a shell, whatever it contains.
-    private static String quoted(String word) {
-        return "'" + word.replace("'", "'\\''") + "'";
     }
 
     @Override

@@ -18,11 +18,11 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.CommandLine;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.CommandRunner;
+import org.pgwatchdog.command.shell.ShellWord;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.placement.LocalServers;
 import org.pgwatchdog.daemon.service.FenceDropIn;
 import org.pgwatchdog.daemon.service.PostgresUnit;
-import org.pgwatchdog.daemon.service.ShellWord;
 import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.PrimaryFence;
 
