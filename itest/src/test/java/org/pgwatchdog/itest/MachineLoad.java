@@ -22,7 +22,7 @@ final class MachineLoad {
     private static final double ROOM = 0.3;
 
     /// With less spare CPU time than this, a class that ends is not replaced.
-    private static final double SATURATED = 0.1;
+    private static final double SATURATED = 0.2;
 
     private static final double UNLOADED = 0.8;
 
