@@ -16,6 +16,7 @@ final class Change {
     String verdict = Prediction.READY;
     String reason = "";
     boolean lossless = true;
+    boolean isInCi;
     List<Step> failure = List.of(cluster -> cluster.powerOff(Hosts.PRIMARY));
     List<Step> outcome = List.of(Outcomes.standbysFollow());
     List<Step> remedy = List.of();
@@ -24,6 +25,12 @@ final class Change {
     Change(String name, Step... steps) {
         this.name = name;
         this.steps = List.of(steps);
+    }
+
+    /// The row also runs in CI, and not only at night.
+    Change inCi() {
+        isInCi = true;
+        return this;
     }
 
     /// The prediction is "ready", with a warning that contains this regular expression.

@@ -38,26 +38,18 @@ final class ChangeCatalog {
     private ChangeCatalog() {}
 
     static Stream<Change> rows() {
-        return groups().flatMap(List::stream);
-    }
-
-    /// The first row of each group, which represents it in CI.
-    static Stream<Change> representatives() {
-        return groups().map(List::getFirst);
-    }
-
-    private static Stream<List<Change>> groups() {
         return Stream.of(
-                sessionSettings(),
-                serverSettings(),
-                commitSettings(),
-                roles(),
-                accessRules(),
-                pools(),
-                disks(),
-                services(),
-                restoredPrimaries(),
-                copiedStandbys());
+                        sessionSettings(),
+                        serverSettings(),
+                        commitSettings(),
+                        roles(),
+                        accessRules(),
+                        pools(),
+                        disks(),
+                        services(),
+                        restoredPrimaries(),
+                        copiedStandbys())
+                .flatMap(List::stream);
     }
 
     private static List<Change> sessionSettings() {
@@ -88,6 +80,7 @@ final class ChangeCatalog {
                 new Change(
                                 "successor-read-only",
                                 on(SUCCESSOR, "configure 'default_transaction_read_only = on'"))
+                        .inCi()
                         .warns("default_transaction_read_only")
                         .outcome(promoted(OTHER_STANDBY), standbysFollow())
                         .undo(on(SUCCESSOR, "unconfigure")),
@@ -153,6 +146,7 @@ final class ChangeCatalog {
         return List.of(
                 // Pgpool-II 4.3 passes on the refusal without its text.
                 new Change("hba-rejects-application", reject(STANDBYS, "app app"))
+                        .inCi()
                         .notPossible(
                                 "pg_hba.conf.* user app",
                                 clientsFail("pg_hba.conf rejects|9999 failed:\\s*$"))
@@ -177,6 +171,7 @@ final class ChangeCatalog {
                                 on(
                                         STANDBYS,
                                         "prepend $POOL/pool_hba.conf 'host app app all reject'; systemctl reload pgpool2"))
+                        .inCi()
                         .notPossible("pool_hba.conf.* user app", clientsFail("authentication"))
                         .remedy(
                                 on(
@@ -200,6 +195,7 @@ final class ChangeCatalog {
                 new Change(
                                 "state-disk-read-only",
                                 on(OTHER_STANDBY, "mount --bind -o ro $STATE $STATE"))
+                        .inCi()
                         .notPossible("too few nodes could store", noPrimary())
                         .remedy(on(OTHER_STANDBY, "umount --lazy $STATE")),
                 new Change(
@@ -225,6 +221,7 @@ final class ChangeCatalog {
     private static List<Change> services() {
         return List.of(
                 new Change("pools-disabled", on(STANDBYS, "systemctl disable pgpool2"))
+                        .inCi()
                         .notPossible("systemctl enable pgpool2", noPrimary())
                         .failure(
                                 cluster -> cluster.powerOff(ALL),

@@ -20,7 +20,7 @@ import org.pgwatchdog.itest.net.Safety;
 /// Applies each row of the [ChangeCatalog] to a healthy cluster, reads the prediction on all nodes, fails the primary, and checks
 /// that the outcome is the predicted one. The rows share a cluster, which is replaced if one of them fails.
 ///
-/// CI runs one row of each group, and the night tests run all rows. The property `itest.changes` is a regular expression that selects rows by their names.
+/// Most rows run only at night. The property `itest.changes` is a regular expression that selects rows by their names.
 @RequiresSystemd
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @RunsDatabases
@@ -30,9 +30,8 @@ class FailoverPredictionIT {
     static Stream<Change> changes() {
         String selection = System.getProperty("itest.changes");
         if (selection == null) {
-            return TestEnvironment.isNight()
-                    ? ChangeCatalog.rows()
-                    : ChangeCatalog.representatives();
+            return ChangeCatalog.rows()
+                    .filter(change -> change.isInCi || TestEnvironment.isNight());
         }
         return ChangeCatalog.rows().filter(change -> change.name.matches(selection));
     }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
@@ -55,6 +56,8 @@ class HostChangesIT extends ProcedureScenario {
         assertUndisturbed(session, List.of(0, 1, 2));
     }
 
+    /// In CI, [ConfigurationIT] follows this procedure.
+    @Tag("night")
     @Test
     @Order(2)
     void hostIsReplacedByOneWithTheSameNameAndAnotherAddress() {

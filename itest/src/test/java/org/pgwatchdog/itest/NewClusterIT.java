@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -286,6 +287,7 @@ class NewClusterIT {
         awaitRows();
     }
 
+    @Tag("night")
     @Test
     @Order(8)
     void emptyHostGetsACopy() {
@@ -302,6 +304,7 @@ class NewClusterIT {
 
     /// The services stop and start as in a reboot, which does not wait for the result. The start of a former primary's unit
     /// fails if pgwatchdog stops that server for a rewind just then.
+    @Tag("night")
     @Test
     @Order(9)
     void primarysHostGoesDownUnannouncedAndThenAllDo() {

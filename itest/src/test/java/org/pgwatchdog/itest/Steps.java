@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -16,7 +17,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
 /// For classes in which each test continues with the cluster that the previous one has left, by their `@Order`.
 ///
 /// A test that is selected alone, or is repeated, first runs the earlier steps. After a failure the remaining steps fail at once,
-/// instead of waiting for a cluster that is in an unknown state.
+/// instead of waiting for a cluster that is in an unknown state. No step may depend on one with the tag `night`.
 final class Steps implements BeforeEachCallback, AfterEachCallback {
     private static final ExtensionContext.Namespace PROGRESS =
             ExtensionContext.Namespace.create(Steps.class);
@@ -37,6 +38,7 @@ final class Steps implements BeforeEachCallback, AfterEachCallback {
         List<Method> omitted =
                 annotated(test, Order.class).stream()
                         .filter(method -> order(method) > progress.lastStep && order(method) < step)
+                        .filter(method -> !isNightStep(method))
                         .sorted(Comparator.comparingInt(Steps::order))
                         .toList();
         for (Method method : omitted) {
@@ -62,6 +64,11 @@ final class Steps implements BeforeEachCallback, AfterEachCallback {
     private static List<Method> annotated(Object test, Class<? extends Annotation> annotation) {
         return AnnotationSupport.findAnnotatedMethods(
                 test.getClass(), annotation, HierarchyTraversalMode.BOTTOM_UP);
+    }
+
+    private static boolean isNightStep(Method method) {
+        return AnnotationSupport.findRepeatableAnnotations(method, Tag.class).stream()
+                .anyMatch(tag -> tag.value().equals("night"));
     }
 
     private static int order(Method method) {
