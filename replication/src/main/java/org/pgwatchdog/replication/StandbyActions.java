@@ -26,6 +26,7 @@ final class StandbyActions {
     private final Cluster cluster;
     private final int backend;
     private final Rebuild rebuild;
+    private final RewindRepair rewindRepair;
 
     /// The slot that it had from somebody else. Left there, it would fill the primary's disk.
     private String formerSlot = "";
@@ -44,7 +45,8 @@ final class StandbyActions {
         this.databases = databases;
         this.cluster = cluster;
         this.backend = database.member().backend();
-        this.rebuild = new Rebuild(this, database, databases, cluster);
+        this.rebuild = new Rebuild(this, database, databases);
+        this.rewindRepair = new RewindRepair(this, database, databases);
     }
 
     /// Whether a copy is under way.
@@ -64,7 +66,7 @@ final class StandbyActions {
                 unlessOutdated(basis, database::demote);
             }
             case FOLLOW -> follow(basis);
-            case REWIND -> rebuild.rewind(basis);
+            case REWIND -> rewindRepair.rewind(basis);
             case COPY -> rebuild.copy(basis);
             case ATTACH -> setAttached(true, "follows the primary, and is attached again");
             case DETACH -> setAttached(false, "is detached until it follows the primary");
@@ -186,6 +188,24 @@ final class StandbyActions {
                     "see the server log on that host; if the data directory is damaged, run: pgwatchdog database copy "
                             + backend);
         }
+    }
+
+    /// Starts the server if its files are intact. The failure of the step remains the trouble that is reported.
+    void startAfterFailure() {
+        try {
+            if (!database.server().isHalfRewound()) {
+                start(false);
+            }
+        } catch (StepFailure e) {
+            tell(true, "is left stopped: " + e.trouble().cause());
+        }
+    }
+
+    boolean isStillPrimary(Basis basis) {
+        Report now = databases.look(basis.primary().backend());
+        return now.is(Report.State.PRIMARY)
+                && now.timeline() == basis.primary().timeline()
+                && cluster.view().primary() == now.backend();
     }
 
     private void follow(Basis basis) throws StepFailure {

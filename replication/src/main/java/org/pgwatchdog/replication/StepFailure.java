@@ -1,6 +1,8 @@
 package org.pgwatchdog.replication;
 
+import java.io.IOException;
 import java.io.Serial;
+import java.nio.file.FileSystemException;
 import org.pgwatchdog.replication.rules.Trouble;
 
 /// A step that was not carried out.
@@ -25,6 +27,11 @@ final class StepFailure extends Exception {
 
     static StepFailure of(Exception cause) {
         return of(String.valueOf(cause.getMessage()));
+    }
+
+    /// The message of a [FileSystemException] may be only a file name.
+    static String reason(IOException e) {
+        return e instanceof FileSystemException ? e.toString() : String.valueOf(e.getMessage());
     }
 
     Trouble trouble() {

@@ -89,7 +89,7 @@ class RewindTest {
             Path foreign = Files.createFile(trio.data(0).resolve("global/foreign"));
             RewindRefusal refusal = refusal(trio, 0, false);
             assertThat(refusal.isCausedByForeignFile()).isTrue();
-            Trouble shown = Rebuild.foreignFile(refusal, "db0");
+            Trouble shown = RewindRepair.foreignFile(refusal, "db0");
             assertThat(shown.cause()).contains("on host db0, /", "foreign, which belongs to root");
             assertThat(shown.remedy())
                     .contains("on host db0, run as root: chown -R ")
