@@ -10,6 +10,10 @@ module org.pgwatchdog.command {
     exports org.pgwatchdog.command.files to
             org.pgwatchdog.bridge,
             org.pgwatchdog.database;
+    exports org.pgwatchdog.command.progress to
+            org.pgwatchdog.bridge,
+            org.pgwatchdog.database,
+            org.pgwatchdog.replication;
     exports org.pgwatchdog.command.shell to
             org.pgwatchdog.database,
             org.pgwatchdog.replication,

@@ -14,6 +14,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.slf4j.Logger;
@@ -51,6 +52,9 @@ public final class CommandRunner {
     /// The time that the look at a program's file may take even if the command's own limit is shorter.
     private static final Duration CHECK_MIN = Duration.ofSeconds(2);
 
+    /// The time that it may take if the command has no limit.
+    private static final Duration CHECK_WITHOUT_LIMIT = Duration.ofMinutes(1);
+
     private static final int NOT_EXECUTABLE = 126;
     private static final int NOT_FOUND = 127;
     private static final long WAIT_MILLIS_MIN = 1;
@@ -76,14 +80,32 @@ public final class CommandRunner {
     ///     [CommandLimits#KILL_LIMIT] more
     public CommandOutcome run(CommandLine command, Duration limit) {
         long start = System.nanoTime();
-        CommandOutcome outcome = execute(command, limit, start);
+        CommandOutcome outcome = execute(command, limit, start, within(limit, start));
         log(command, outcome, Duration.ofNanos(System.nanoTime() - start));
         return outcome;
     }
 
     /// Runs one command to its end and logs nothing.
     public CommandOutcome runQuietly(CommandLine command, Duration limit) {
-        return execute(command, limit, System.nanoTime());
+        long start = System.nanoTime();
+        return execute(command, limit, start, within(limit, start));
+    }
+
+    /// Runs one command as long as a condition holds, and logs nothing. If the condition ends first, the outcome is
+    /// [CommandOutcome.TimedOut] with the time that the command has run.
+    ///
+    /// @param mayContinue is called with the process ID many times a second
+    public CommandOutcome runWhile(CommandLine command, LongPredicate mayContinue) {
+        long start = System.nanoTime();
+        CommandOutcome outcome = execute(command, CHECK_WITHOUT_LIMIT, start, mayContinue);
+        return outcome instanceof CommandOutcome.TimedOut(_, var printed, var survivors)
+                ? new CommandOutcome.TimedOut(
+                        Duration.ofNanos(System.nanoTime() - start), printed, survivors)
+                : outcome;
+    }
+
+    private static LongPredicate within(Duration limit, long start) {
+        return _ -> System.nanoTime() - start < limit.toNanos();
     }
 
     /// One line for people: how the command ended and, if it failed, the last line that it printed.
@@ -118,7 +140,8 @@ public final class CommandRunner {
         return after.toMillis() + " ms and was killed" + spared;
     }
 
-    private CommandOutcome execute(CommandLine command, Duration limit, long start) {
+    private CommandOutcome execute(
+            CommandLine command, Duration limit, long start, LongPredicate mayContinue) {
         Path program = command.program();
         Optional<Optional<String>> checked =
                 Task.start("check " + program, () -> obstacle(program))
@@ -145,7 +168,7 @@ public final class CommandRunner {
                 pipe.closeWritingEnd();
             }
             var tree = new ProcessTree(process.pid(), MARK + "=" + mark);
-            return new Run(process, tree, pipe).toEnd(limit, start);
+            return new Run(process, tree, pipe, mayContinue).toEnd(limit, start);
         } catch (IOException e) {
             return new CommandOutcome.NotStarted(
                     "cannot create a pipe for " + program + ": " + e.getMessage());
@@ -203,10 +226,11 @@ public final class CommandRunner {
     }
 
     /// One command while it runs.
-    private record Run(Process process, ProcessTree tree, OutputPipe pipe) {
+    private record Run(
+            Process process, ProcessTree tree, OutputPipe pipe, LongPredicate mayContinue) {
         CommandOutcome toEnd(Duration limit, long start) throws IOException {
             var output = new CappedOutput(CommandLimits.OUTPUT_BYTES_MAX);
-            boolean ended = awaitEnd(limit, start, output);
+            boolean ended = awaitEnd(output);
             if (ended) {
                 drain(output);
                 return new CommandOutcome.Exited(process.exitValue(), output.text());
@@ -224,11 +248,10 @@ public final class CommandRunner {
         }
 
         /// Waits for the command itself, emptying the pipe meanwhile.
-        private boolean awaitEnd(Duration limit, long start, CappedOutput output)
-                throws IOException {
+        private boolean awaitEnd(CappedOutput output) throws IOException {
             byte[] buffer = new byte[64 * 1024];
             long pause = WAIT_MILLIS_MIN;
-            while (System.nanoTime() - start < limit.toNanos()) {
+            while (mayContinue.test(process.pid())) {
                 int taken = pipe.take(buffer);
                 output.add(buffer, taken);
                 pause = taken > 0 ? WAIT_MILLIS_MIN : Math.min(pause * 2, WAIT_MILLIS_MAX);

@@ -8,10 +8,13 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
+import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.replication.report.Measurements;
 import org.pgwatchdog.replication.rules.Confirmations;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.FailoverLimits;
@@ -177,6 +180,22 @@ final class Database implements AutoCloseable {
     }
 
     Report report() {
+        return withSteps(examine());
+    }
+
+    /// Adds the long steps that this process is running for the server.
+    private Report withSteps(Report report) {
+        if (local.isEmpty()) {
+            return report;
+        }
+        Measurements measurements = report.details().measurements();
+        for (StepProgress step : LongStep.runningIn(local.get().data().path())) {
+            measurements = measurements.with(step);
+        }
+        return report.with(report.details().with(measurements));
+    }
+
+    private Report examine() {
         if (repairing) {
             return Report.of(member.backend(), Report.State.REPAIRING);
         }

@@ -4,8 +4,10 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonDeserializer;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.google.gson.JsonSerializer;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Objects;
@@ -14,6 +16,7 @@ import org.pgwatchdog.daemon.peer.RequestType.Codec;
 import org.pgwatchdog.daemon.peer.RequestType.Tls;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.report.Measurements;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -26,6 +29,7 @@ public final class OrderJson {
                     .registerTypeAdapter(Report.Activity.class, orElse(Report.Activity.BUSY))
                     .registerTypeAdapter(Trouble.Code.class, orElse(Trouble.Code.STEP_FAILED))
                     .registerTypeAdapter(Details.Flag.class, orElse(Details.Flag.UNKNOWN))
+                    .registerTypeAdapter(Measurements.class, omitting(Measurements.NONE))
                     .create();
 
     /// Other releases recognize this text, so it must not change.
@@ -56,6 +60,12 @@ public final class OrderJson {
                         .filter(one -> one.name().equals(json.getAsString()))
                         .findFirst()
                         .orElse(unknown);
+    }
+
+    /// Leaves out a member that has the value which a reader assumes anyway.
+    private static <T> JsonSerializer<T> omitting(T absent) {
+        Gson plain = new Gson();
+        return (value, _, _) -> value.equals(absent) ? JsonNull.INSTANCE : plain.toJsonTree(value);
     }
 
     public static JsonElement of(Order order) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.report.Measurements;
 
 /// The part of a [Report] that decides whether a server can take part in a failover. Nodes of earlier releases do not send
 /// it; their reports have [#NONE].
@@ -17,13 +18,16 @@ import org.pgwatchdog.database.WalPosition;
 /// @param settings the running values of the parameters that should be equal on all servers
 /// @param warnings problems that do not keep it from serving now
 /// @param logicalSlots its valid, permanent logical replication slots; at most [LogicalSlots#REPORTED_MAX]
+/// @param measurements only for the modules of pgwatchdog
+@SuppressWarnings("exports")
 public record Details(
         List<WalPosition> history,
         int upstream,
         List<Flag> flags,
         Map<String, String> settings,
         List<Trouble> warnings,
-        List<LogicalSlots.Slot> logicalSlots) {
+        List<LogicalSlots.Slot> logicalSlots,
+        Measurements measurements) {
     public static final Details NONE =
             new Details(List.of(), Report.Receiver.NOBODY, List.of(), Map.of(), List.of());
 
@@ -84,6 +88,18 @@ public record Details(
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
         warnings = List.copyOf(warnings);
         logicalSlots = List.copyOf(Objects.requireNonNullElse(logicalSlots, List.of()));
+        measurements = Objects.requireNonNullElse(measurements, Measurements.NONE);
+    }
+
+    /// Details without measurements.
+    public Details(
+            List<WalPosition> history,
+            int upstream,
+            List<Flag> flags,
+            Map<String, String> settings,
+            List<Trouble> warnings,
+            List<LogicalSlots.Slot> logicalSlots) {
+        this(history, upstream, flags, settings, warnings, logicalSlots, Measurements.NONE);
     }
 
     /// The details of a server without logical replication slots.
@@ -97,12 +113,16 @@ public record Details(
     }
 
     public Details withHistory(List<WalPosition> other) {
-        return new Details(other, upstream, flags, settings, warnings, logicalSlots);
+        return new Details(other, upstream, flags, settings, warnings, logicalSlots, measurements);
+    }
+
+    public Details with(Measurements other) {
+        return new Details(history, upstream, flags, settings, warnings, logicalSlots, other);
     }
 
     public Details with(Flag flag) {
         List<Flag> more = Stream.concat(flags.stream(), Stream.of(flag)).distinct().toList();
-        return new Details(history, upstream, more, settings, warnings, logicalSlots);
+        return new Details(history, upstream, more, settings, warnings, logicalSlots, measurements);
     }
 
     /// Adds a warning, unless it is [Trouble#NONE].
@@ -110,7 +130,7 @@ public record Details(
         List<Trouble> more = Stream.concat(warnings.stream(), Stream.of(warning)).toList();
         return warning.isNone()
                 ? this
-                : new Details(history, upstream, flags, settings, more, logicalSlots);
+                : new Details(history, upstream, flags, settings, more, logicalSlots, measurements);
     }
 
     /// The first warning of this kind.

@@ -11,14 +11,18 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.command.progress.ProgressRate;
+import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.report.Measurements;
 
 /// The rules decide by their arguments alone: no threads, clocks, I/O, loggers or chance.
 final class RulesPurityTest {
     private static final JavaClasses RULES =
             new ClassFileImporter()
                     .withImportOption(new ImportOption.DoNotIncludeTests())
-                    .importPackagesOf(Succession.class);
+                    .importPackagesOf(Succession.class, Measurements.class);
 
     @Test
     void theyKnowOnlyValuesAndCollections() {
@@ -27,13 +31,20 @@ final class RulesPurityTest {
                 .onlyDependOnClassesThat(
                         resideInAnyPackage(
                                         Succession.class.getPackageName(),
+                                        Measurements.class.getPackageName(),
                                         "java.lang",
                                         "java.util",
                                         "java.util.function",
                                         "java.util.regex",
                                         "java.util.stream",
                                         "org.jspecify..")
-                                .or(belongToAnyOf(Duration.class, WalPosition.class)))
+                                .or(
+                                        belongToAnyOf(
+                                                Duration.class,
+                                                WalPosition.class,
+                                                LongStep.Kind.class,
+                                                ProgressRate.class,
+                                                StepProgress.class)))
                 .check(RULES);
     }
 

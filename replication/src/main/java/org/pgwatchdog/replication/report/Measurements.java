@@ -1,0 +1,24 @@
+package org.pgwatchdog.replication.report;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.pgwatchdog.command.progress.StepProgress;
+
+/// What a node has measured about the work of its own server. Nodes of earlier releases do not send it, so their reports have
+/// [#NONE]. The names of the components are sent to other nodes, and must not change.
+///
+/// @param steps the long steps that are running, the oldest first
+public record Measurements(List<StepProgress> steps) {
+    public static final Measurements NONE = new Measurements(List.of());
+
+    public Measurements {
+        steps = List.copyOf(Objects.requireNonNullElse(steps, List.of()));
+    }
+
+    /// Adds a step, in place of any other one of its kind.
+    public Measurements with(StepProgress step) {
+        Stream<StepProgress> others = steps.stream().filter(one -> !one.name().equals(step.name()));
+        return new Measurements(Stream.concat(others, Stream.of(step)).toList());
+    }
+}
