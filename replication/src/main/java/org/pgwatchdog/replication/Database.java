@@ -56,6 +56,7 @@ final class Database implements AutoCloseable {
     private final StatusCollector examination;
     private final Promoter promoter;
     private final WalReceiverProcess receiver;
+    private final LastAnswer lastAnswer = new LastAnswer(System::nanoTime);
     private final ReentrantLock changing = new ReentrantLock();
     private final AtomicLong failoverOrders = new AtomicLong();
     private volatile boolean repairing;
@@ -201,6 +202,7 @@ final class Database implements AutoCloseable {
         }
         Report report = promoter.observe(examination::report);
         lastReport = report;
+        lastAnswer.note(report);
         return cutOffInFile && report.is(Report.State.STANDBY)
                 ? report.withoutSource(report.receiver().activity())
                 : report;
@@ -214,6 +216,10 @@ final class Database implements AutoCloseable {
     /// The result of the last examination. Returns at once.
     Report lastReport() {
         return lastReport;
+    }
+
+    LastAnswer lastAnswer() {
+        return lastAnswer;
     }
 
     /// How its commits are being confirmed; empty unless it is a primary.

@@ -57,6 +57,7 @@ public final class Replication implements AutoCloseable {
     private final Databases databases;
     private final HostDrain drain;
     private final SlowServers slowServers;
+    private final LagSample lagSample;
     private final ReentrantLock replacing = new ReentrantLock();
     private final AtomicBoolean switching = new AtomicBoolean();
 
@@ -97,6 +98,7 @@ public final class Replication implements AutoCloseable {
         this.databases = new Databases(plan, limits, servers, cluster);
         this.drain = new HostDrain(cluster, switching::get);
         this.slowServers = new SlowServers(plan, databases, cluster);
+        this.lagSample = new LagSample(databases::look);
     }
 
     /// Distinguishes slow servers from failed ones.
@@ -449,6 +451,23 @@ public final class Replication implements AutoCloseable {
                 ? databases.forecast(reports, true)
                 : evidence.applyTo(
                         databases.forecast(reports.stream().map(evidence::mark).toList(), true));
+    }
+
+    /// Like [#report], but returns the last answer of a server of this host while its queries only time out.
+    public Report reportOrLastAnswer(int backend) {
+        Report report = report(backend);
+        boolean isSilent = report.is(Report.State.UNKNOWN) || report.is(Report.State.STARTING);
+        return databases.local().stream()
+                .filter(one -> isSilent && one.member().backend() == backend)
+                .map(one -> one.lastAnswer().orElse(report))
+                .findFirst()
+                .orElse(report);
+    }
+
+    /// The reports of the primary and of this host's standby, taken so that their positions can be compared; empty if there are
+    /// no recent ones. Waits half a second at most.
+    public List<Report> reportsForLag(int primary, int standby) {
+        return lagSample.of(primary, standby);
     }
 
     /// Creates the readiness checks for the servers of this host.

@@ -189,6 +189,9 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
         try {
             return questions.report();
         } catch (SessionException e) {
+            if (e.isTimeout()) {
+                return otherwise.with(otherwise.details().with(Flag.QUERY_TIMED_OUT));
+            }
             if (e.kind() != FailureKind.REFUSES) {
                 return otherwise;
             }

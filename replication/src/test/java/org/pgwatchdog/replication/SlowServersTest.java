@@ -66,6 +66,9 @@ class SlowServersTest {
             trio.sh("kill -STOP " + pid);
             try {
                 assertThat(trio.report(0).state()).isEqualTo(Report.State.UNKNOWN);
+                assertThat(trio.node(0).reportOrLastAnswer(0).state())
+                        .as("for load balancers")
+                        .isEqualTo(Report.State.PRIMARY);
             } finally {
                 trio.sh("kill -CONT " + pid);
             }
@@ -80,6 +83,10 @@ class SlowServersTest {
                     .contains("2 times");
             assertThat(trio.leader().slowServers().review(0, true))
                     .hasValueSatisfying(why -> assertThat(why).contains("the next one waits"));
+
+            trio.stop(0, "fast");
+            assertThat(trio.report(0).answers()).isFalse();
+            assertThat(trio.node(0).reportOrLastAnswer(0).answers()).isFalse();
         }
     }
 }

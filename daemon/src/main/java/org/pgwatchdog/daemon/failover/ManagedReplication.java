@@ -231,7 +231,7 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
         // The permit is read last, because it may expire while the server is asked.
         return Optional.of(
                 new ServerRole(
-                        replication.report(backend),
+                        replication.reportOrLastAnswer(backend),
                         cluster.view(),
                         cluster.localRecord().record(),
                         permitted.apply(backend),
@@ -245,7 +245,8 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
         return primary < 0
                 ? OptionalLong.empty()
                 : new ReplicationStatus(
-                                List.of(standby, replication.report(primary)), Optional.empty())
+                                replication.reportsForLag(primary, standby.backend()),
+                                Optional.empty())
                         .lagBytes(standby.backend());
     }
 

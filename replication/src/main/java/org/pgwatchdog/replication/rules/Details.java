@@ -76,6 +76,8 @@ public record Details(
         NOT_READY,
         /// This standby has a `recovery_min_apply_delay`.
         DELAYED,
+        /// The query for this report has timed out, so the server may only be slow.
+        QUERY_TIMED_OUT,
         /// A flag of a later release.
         UNKNOWN
     }
