@@ -12,11 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.pgwatchdog.command.time.Task;
-import org.pgwatchdog.command.time.TimeLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -106,6 +103,15 @@ public final class CommandRunner {
 
     private static LongPredicate within(Duration limit, long start) {
         return _ -> System.nanoTime() - start < limit.toNanos();
+    }
+
+    /// Terminates what a command has left running: a process, its descendants, and every process that has a mark.
+    ///
+    /// @param pid -1 if only the mark is known
+    /// @param mark an environment variable, as `NAME=value`
+    /// @return the processes that could not be terminated
+    public static List<Long> terminate(long pid, String mark) {
+        return List.copyOf(new ProcessTree(pid, mark).terminate(() -> {}));
     }
 
     /// One line for people: how the command ended and, if it failed, the last line that it printed.
@@ -238,7 +244,7 @@ public final class CommandRunner {
             // The signals are sent even if the caller was interrupted.
             boolean interrupted = Thread.interrupted();
             Duration after = Duration.ofNanos(System.nanoTime() - start);
-            Set<Long> survivors = killAll(output);
+            Set<Long> survivors = tree.terminate(() -> drain(output));
             drain(output);
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -266,37 +272,6 @@ public final class CommandRunner {
                 }
             }
             return !process.isAlive();
-        }
-
-        /// Kills every process of the tree, and searches again until none is left.
-        ///
-        /// @return the survivors
-        private Set<Long> killAll(CappedOutput output) throws IOException {
-            var grace = new TimeLimit(CommandLimits.KILL_GRACE);
-            var whole = new TimeLimit(CommandLimits.KILL_GRACE.plus(CommandLimits.KILL_LIMIT));
-            Set<Long> members = tree.members();
-            signal(members, ProcessHandle::destroy);
-            while (!members.isEmpty() && !grace.spent()) {
-                pause();
-                drain(output);
-                members = tree.members();
-            }
-            while (!members.isEmpty() && !whole.spent()) {
-                signal(members, ProcessHandle::destroyForcibly);
-                pause();
-                members = tree.members();
-            }
-            return members;
-        }
-
-        private static void signal(Set<Long> members, Consumer<ProcessHandle> how) {
-            for (long pid : members) {
-                ProcessHandle.of(pid).ifPresent(how);
-            }
-        }
-
-        private static void pause() {
-            LockSupport.parkNanos(Duration.ofMillis(WAIT_MILLIS_MAX).toNanos());
         }
 
         private void drain(CappedOutput output) throws IOException {

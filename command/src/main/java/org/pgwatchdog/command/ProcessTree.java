@@ -5,13 +5,17 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.pgwatchdog.command.time.TimeLimit;
 
 /// Finds every living process that a command started: its descendants, the members of its session and process group,
 /// and those that have its mark in their environment. The mark finds daemons that have left all three.
@@ -20,6 +24,40 @@ import java.util.stream.Collectors;
 /// @param mark `NAME=value`, unique to this run
 record ProcessTree(long root, String mark) {
     private static final Path PROC = Path.of("/proc");
+
+    private static final Duration PAUSE = Duration.ofMillis(20);
+
+    /// What is done while the processes exit.
+    interface Meanwhile<E extends Exception> {
+        void run() throws E;
+    }
+
+    /// Kills every process of the tree, and searches again until none is left.
+    ///
+    /// @return the survivors
+    <E extends Exception> Set<Long> terminate(Meanwhile<E> meanwhile) throws E {
+        var grace = new TimeLimit(CommandLimits.KILL_GRACE);
+        var whole = new TimeLimit(CommandLimits.KILL_GRACE.plus(CommandLimits.KILL_LIMIT));
+        Set<Long> members = members();
+        signal(members, ProcessHandle::destroy);
+        while (!members.isEmpty() && !grace.spent()) {
+            LockSupport.parkNanos(PAUSE.toNanos());
+            meanwhile.run();
+            members = members();
+        }
+        while (!members.isEmpty() && !whole.spent()) {
+            signal(members, ProcessHandle::destroyForcibly);
+            LockSupport.parkNanos(PAUSE.toNanos());
+            members = members();
+        }
+        return members;
+    }
+
+    private static void signal(Set<Long> members, Consumer<ProcessHandle> how) {
+        for (long pid : members) {
+            ProcessHandle.of(pid).ifPresent(how);
+        }
+    }
 
     /// The processes that live now, without zombies.
     Set<Long> members() {
@@ -49,6 +87,9 @@ record ProcessTree(long root, String mark) {
     }
 
     private boolean belongs(Entry entry, Map<Long, Entry> table) {
+        if (root <= 0) {
+            return carriesMark(entry.pid);
+        }
         if (entry.pid == root || entry.session == root || entry.group == root) {
             return true;
         }

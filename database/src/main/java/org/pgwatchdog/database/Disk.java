@@ -1,9 +1,9 @@
 package org.pgwatchdog.database;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -16,12 +16,13 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.TreeSet;
 import org.pgwatchdog.command.Account;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.files.FileMetadata;
@@ -45,11 +46,62 @@ final class Disk {
         return STAMP.format(Instant.now());
     }
 
-    /// The entries of a directory, sorted by name.
+    /// What is done with each entry of a directory.
+    interface Visitor {
+        void visit(Path entry) throws IOException;
+    }
+
+    /// The entries of a directory, sorted by name. Not for directories that grow with the data: those of relations, WAL or logs.
     static List<Path> list(Path directory) throws IOException {
-        try (Stream<Path> entries = Files.list(directory)) {
-            return entries.sorted().toList();
-        } catch (UncheckedIOException e) {
+        return list(directory, _ -> true);
+    }
+
+    /// The few entries of a directory that match, sorted by name.
+    static List<Path> list(Path directory, DirectoryStream.Filter<Path> filter) throws IOException {
+        return first(directory, Integer.MAX_VALUE, Comparator.naturalOrder(), filter);
+    }
+
+    /// The first entries that match, in this order. The memory that is needed depends only on their number.
+    static List<Path> first(
+            Path directory, int count, Comparator<Path> order, DirectoryStream.Filter<Path> filter)
+            throws IOException {
+        TreeSet<Path> found = new TreeSet<>(order);
+        forEach(
+                directory,
+                entry -> {
+                    if ((found.size() < count || order.compare(entry, found.last()) < 0)
+                            && filter.accept(entry)) {
+                        found.add(entry);
+                        if (found.size() > count) {
+                            found.pollLast();
+                        }
+                    }
+                });
+        return List.copyOf(found);
+    }
+
+    /// Visits the entries of a directory in any order, in constant memory.
+    static void forEach(Path directory, Visitor visitor) throws IOException {
+        boolean _ =
+                allMatch(
+                        directory,
+                        entry -> {
+                            visitor.visit(entry);
+                            return true;
+                        });
+    }
+
+    /// Whether all entries of a directory match. Stops at the first that does not.
+    static boolean allMatch(Path directory, DirectoryStream.Filter<Path> filter)
+            throws IOException {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+            for (Path entry : entries) {
+                if (!filter.accept(entry)) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (DirectoryIteratorException e) {
             throw new IOException("could not read " + directory, e);
         }
     }
@@ -97,9 +149,7 @@ final class Disk {
         }
         if (original.isDirectory()) {
             permit(to, "rwx------");
-            for (Path entry : list(from)) {
-                copyTree(entry, to.resolve(name(entry)));
-            }
+            forEach(from, entry -> copyTree(entry, to.resolve(name(entry))));
         }
         Set<PosixFilePermission> permissions = new HashSet<>(original.permissions());
         if (!attributes(to).owner().equals(original.owner())

@@ -39,6 +39,7 @@ public final class LocalServer {
     private final MaintenanceMarker marker;
     private final StartOverrides overrides;
     private final SwapJournal journal;
+    private final DetachedProgram program;
     private final PgBasebackup backup = new PgBasebackup();
     private @Nullable Reading reading;
     private volatile boolean restarting;
@@ -75,6 +76,7 @@ public final class LocalServer {
         this.marker = new MaintenanceMarker(stateDirectory);
         this.overrides = new StartOverrides(data);
         this.journal = new SwapJournal(data);
+        this.program = new DetachedProgram(data, stateDirectory.resolve(name + ".program"));
     }
 
     public DataDirectory data() {
@@ -84,6 +86,32 @@ public final class LocalServer {
     /// A file or directory in the state directory that belongs to this server.
     Path stateFile(String suffix) {
         return stateDirectory.resolve(name + suffix);
+    }
+
+    DetachedProgram program() {
+        return program;
+    }
+
+    /// Whether a program of a rewind has been started, possibly by an earlier process, and its result has not been used yet.
+    public boolean hasPendingRewind() {
+        return program.pending().filter(it -> it.purpose().isPartOfRewind()).isPresent();
+    }
+
+    /// The same for a base backup or a restore.
+    public boolean hasPendingCopy() {
+        return program.pending().filter(it -> !it.purpose().isPartOfRewind()).isPresent();
+    }
+
+    /// Makes this process responsible for the pending rewind or copy.
+    ///
+    /// @return false if there is none, or if another process is responsible
+    public boolean adoptProgram() throws IOException {
+        return program.adopt();
+    }
+
+    /// Leaves a running rewind or copy to the next process. The step that waits for it throws [ProgramContinues].
+    public void detachFromProgram() {
+        program.detach();
     }
 
     /// Looks at it. May be called during a step.

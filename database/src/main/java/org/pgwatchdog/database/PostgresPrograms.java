@@ -175,7 +175,7 @@ final class PostgresPrograms {
             case CommandOutcome.NotStarted(String reason) -> reason;
             case CommandOutcome.TimedOut(Duration limit, _, _) ->
                     "did not finish within " + limit.toSeconds() + " s";
-            case CommandOutcome.Interrupted _ -> "it was cancelled";
+            case CommandOutcome.Interrupted _ -> "it was interrupted";
             case CommandOutcome.Exited _ ->
                     outcome.printed()
                             .lines()
@@ -193,17 +193,40 @@ final class PostgresPrograms {
 
     private CommandLine command(String name, Path program, List<String> arguments)
             throws IOException {
-        Map<String, String> environment = Map.of("LC_ALL", "C");
-        if (name.equals("psql") || name.equals("pg_basebackup") || name.equals("pg_rewind")) {
-            environment =
-                    Map.of(
-                            "LC_ALL",
-                            "C",
-                            "PGOPTIONS",
-                            sessionOptions(name.equals("psql") && arguments.contains("-f")));
-        }
+        return asOwner(new CommandLine(name, program, arguments, environment(name, arguments)));
+    }
+
+    /// The command for one of the programs. It must be run [#asOwner].
+    CommandLine commandLine(String name, List<String> arguments, String password) {
+        CommandLine command =
+                new CommandLine(
+                        name, binaries.resolve(name), arguments, environment(name, arguments));
+        return password.isEmpty() ? command : command.with("PGPASSWORD", password);
+    }
+
+    /// A shell script whose arguments, from `$0` on, are the parameters followed by the command.
+    static CommandLine inShell(CommandLine command, String script, String... parameters) {
+        List<String> words = new ArrayList<>(List.of("-c", script));
+        words.addAll(List.of(parameters));
+        words.add(command.program().toString());
+        words.addAll(command.arguments());
+        return new CommandLine(command.name(), Path.of("/bin/sh"), words, command.environment());
+    }
+
+    private Map<String, String> environment(String name, List<String> arguments) {
+        return List.of("psql", "pg_basebackup", "pg_rewind").contains(name)
+                ? Map.of(
+                        "LC_ALL",
+                        "C",
+                        "PGOPTIONS",
+                        sessionOptions(name.equals("psql") && arguments.contains("-f")))
+                : Map.of("LC_ALL", "C");
+    }
+
+    /// The same command, run as the owner of the data directory.
+    CommandLine asOwner(CommandLine command) throws IOException {
         if (!Account.isProcessRoot()) {
-            return new CommandLine(name, program, arguments, environment);
+            return command;
         }
         Account owner = owner();
         List<String> words =
@@ -216,9 +239,9 @@ final class PostgresPrograms {
                                 "/bin/sh",
                                 "-c",
                                 "cd / && unset HOME && exec \"$0\" \"$@\"",
-                                program.toString()));
-        words.addAll(arguments);
-        return new CommandLine(name, AS_USER, words, environment);
+                                command.program().toString()));
+        words.addAll(command.arguments());
+        return new CommandLine(command.name(), AS_USER, words, command.environment());
     }
 
     private String sessionOptions(boolean runsScript) {

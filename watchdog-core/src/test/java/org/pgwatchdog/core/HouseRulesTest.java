@@ -42,6 +42,7 @@ final class HouseRulesTest {
             Configuration 6: temporary files
             ControlServer 4: a socket
             DataDirectory 4: empties and syncs standby.signal, and removes postmaster.pid
+            DetachedProgram 1: a lock
             DirectoryRegisters 4: a draft, which DurableFiles renames
             Disk 7: directory trees, which are synced as a whole
             DiskReserve 6: the part of DurableFiles for full disks
@@ -52,6 +53,7 @@ final class HouseRulesTest {
             PermitFile 2: valid only until the next boot
             PgBasebackup 2: temporary files
             ProcessPriority 2: a file in /proc
+            ProgramShell 1: the output of a program
             RestartMark 1: a file in /run
             RestartNote 2: valid only until the next boot
             RestoredWal 1: temporary files
