@@ -295,6 +295,11 @@ public final class LocalServer {
                 .isPresent();
     }
 
+    /// The process that replays its WAL; empty unless it is starting or is a standby.
+    public Optional<ProcessHandle> startupProcess() throws IOException {
+        return data.postmaster().flatMap(it -> StartupProcess.of(it).findFirst());
+    }
+
     /// Whether its replay waits for a query, by the title of its startup process.
     public boolean waitsForQuery() throws IOException {
         return data.postmaster().filter(StartupProcess::waitsForQuery).isPresent();

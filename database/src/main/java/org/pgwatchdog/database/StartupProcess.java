@@ -26,9 +26,10 @@ final class StartupProcess {
         return of(standby).anyMatch(process -> WalReceivers.titleOf(process).endsWith(" waiting"));
     }
 
-    private static Stream<ProcessHandle> of(Postmaster standby) {
+    static Stream<ProcessHandle> of(Postmaster standby) {
         return ProcessHandle.of(standby.pid()).stream()
                 .flatMap(ProcessHandle::children)
-                .filter(child -> TITLE.matcher(WalReceivers.titleOf(child)).matches());
+                .filter(child -> TITLE.matcher(WalReceivers.titleOf(child)).matches())
+                .limit(1);
     }
 }

@@ -55,6 +55,7 @@ final class Database implements AutoCloseable {
     private final StatusQueries questions;
     private final StatusCollector examination;
     private final Promoter promoter;
+    private final ReplayMonitor replay;
     private final WalReceiverProcess receiver;
     private final LastAnswer lastAnswer = new LastAnswer(System::nanoTime);
     private final ReentrantLock changing = new ReentrantLock();
@@ -83,6 +84,7 @@ final class Database implements AutoCloseable {
         this.questions = new StatusQueries(plan, member.backend(), sql, this::managedConninfo);
         this.examination = new StatusCollector(questions, local);
         this.promoter = new Promoter(plan, limits, this, sql, questions);
+        this.replay = new ReplayMonitor(local);
         this.receiver = new WalReceiverProcess(sql, local);
     }
 
@@ -176,6 +178,10 @@ final class Database implements AutoCloseable {
         return new FailoverSlots(this, sql);
     }
 
+    ReplayMonitor replay() {
+        return replay;
+    }
+
     boolean wasToldToPromote() {
         return promoter.wasToldRecently();
     }
@@ -200,7 +206,7 @@ final class Database implements AutoCloseable {
         if (repairing) {
             return Report.of(member.backend(), Report.State.REPAIRING);
         }
-        Report report = promoter.observe(examination::report);
+        Report report = replay.measure(promoter.observe(examination::report));
         lastReport = report;
         lastAnswer.note(report);
         return cutOffInFile && report.is(Report.State.STANDBY)

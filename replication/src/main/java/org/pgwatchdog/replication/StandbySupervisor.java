@@ -194,6 +194,7 @@ final class StandbySupervisor implements AutoCloseable {
                 upkeep.needsPrimary(view, own)
                         ? databases.send(Order.of(Order.Kind.INSPECT, view.primary()))
                         : Reply.of(Report.unknown(-1));
+        database.replay().catchesUpWith(source.report());
         if (view.inTouch() && !view.isAttached(backend) && own.streamsFrom(view.primary())) {
             upkeep.recordIs(recordForAttachment());
         }

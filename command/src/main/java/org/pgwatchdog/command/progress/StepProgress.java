@@ -31,6 +31,11 @@ public record StepProgress(
 
     /// Whether it has made no progress for [LongStep#STALL_LIMIT].
     public boolean isStalled() {
+        return isStall(idleMillis);
+    }
+
+    /// Whether this time without progress is a stall.
+    public static boolean isStall(long idleMillis) {
         return Duration.ofMillis(idleMillis).compareTo(LongStep.STALL_LIMIT) >= 0;
     }
 }

@@ -9,16 +9,22 @@ import org.pgwatchdog.command.progress.StepProgress;
 /// [#NONE]. The names of the components are sent to other nodes, and must not change.
 ///
 /// @param steps the long steps that are running, the oldest first
-public record Measurements(List<StepProgress> steps) {
-    public static final Measurements NONE = new Measurements(List.of());
+/// @param replay the state of its WAL replay
+public record Measurements(List<StepProgress> steps, Replay replay) {
+    public static final Measurements NONE = new Measurements(List.of(), Replay.NONE);
 
     public Measurements {
         steps = List.copyOf(Objects.requireNonNullElse(steps, List.of()));
+        replay = Objects.requireNonNullElse(replay, Replay.NONE);
+    }
+
+    public Measurements with(Replay other) {
+        return new Measurements(steps, other);
     }
 
     /// Adds a step, in place of any other one of its kind.
     public Measurements with(StepProgress step) {
         Stream<StepProgress> others = steps.stream().filter(one -> !one.name().equals(step.name()));
-        return new Measurements(Stream.concat(others, Stream.of(step)).toList());
+        return new Measurements(Stream.concat(others, Stream.of(step)).toList(), replay);
     }
 }

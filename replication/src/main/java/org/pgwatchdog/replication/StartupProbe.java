@@ -1,0 +1,79 @@
+package org.pgwatchdog.replication;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.pgwatchdog.command.progress.ProcessActivity;
+import org.pgwatchdog.database.LocalServer;
+
+/// Reads from `/proc` what the startup process of a local server is doing, which needs no connection. Not thread-safe.
+final class StartupProbe {
+    /// The title names a segment: its timeline, the upper half of its LSN, and its number within that half.
+    private static final Pattern RECOVERING =
+            Pattern.compile(" recovering ([0-9A-F]{8}([0-9A-F]{8})([0-9A-F]{8}))");
+
+    private final LocalServer server;
+    private Optional<ProcessHandle> process = Optional.empty();
+
+    /// Empty if the process was asleep at the last call of [#hasWorked].
+    private OptionalLong activity = OptionalLong.empty();
+
+    private long segmentStart;
+
+    StartupProbe(LocalServer server) {
+        this.server = server;
+    }
+
+    /// Whether the process has been at work since the last call, for example syncing files or replaying one large record.
+    ///
+    /// A process that waits for WAL also reads files every few seconds, but is asleep almost all the time. Its activity
+    /// therefore counts only if it was awake at both calls.
+    boolean hasWorked() {
+        OptionalLong before = activity;
+        activity = OptionalLong.empty();
+        try {
+            long pid = pid();
+            if (!read(pid, "status").contains("State:\tS")) {
+                activity = OptionalLong.of(ProcessActivity.of(pid));
+            }
+        } catch (IOException _) {
+            // The process has exited.
+        }
+        return before.isPresent() && activity.isPresent() && !activity.equals(before);
+    }
+
+    /// Returns the LSN at which the segment in replay begins; zero before the first one, or if `update_process_title` is off.
+    long replayed() {
+        try {
+            Matcher title = RECOVERING.matcher(read(pid(), "cmdline"));
+            if (title.find()) {
+                long size = Files.size(server.data().path().resolve("pg_wal", title.group(1)));
+                segmentStart =
+                        (Long.parseLong(title.group(2), 16) << 32)
+                                + Long.parseLong(title.group(3), 16) * size;
+            }
+        } catch (IOException _) {
+            // The process has exited, or the segment has been recycled.
+        }
+        return segmentStart;
+    }
+
+    /// The search reads the state of all processes of the host, so its result is kept.
+    private long pid() throws IOException {
+        if (process.filter(ProcessHandle::isAlive).isEmpty()) {
+            segmentStart = 0;
+            process = server.startupProcess();
+        }
+        return process.orElseThrow(() -> new IOException("there is no startup process")).pid();
+    }
+
+    private static String read(long pid, String name) throws IOException {
+        return Files.readString(
+                Path.of("/proc", Long.toString(pid), name), StandardCharsets.ISO_8859_1);
+    }
+}
