@@ -66,9 +66,15 @@ public final class ClusterFigures {
             // The peer must be current: Debian 12's Patroni 3.0.2 loses commits when a frozen
             // primary resumes.
             Path root = DebianRelease.TRIXIE.root("comparison-trixie", PatroniCluster.PACKAGES);
-            try (Site site = new Site(product(cluster), root)) {
+            List<Row> missing = missing(cluster, runs);
+            boolean large = missing.getFirst().isLarge();
+            List<Row> rows = missing.stream().filter(row -> row.isLarge() == large).toList();
+            if (large && !WriteLimit.isSupported()) {
+                System.err.println(
+                        "  the disks run at full speed, because this machine lacks the blkio controller of cgroup v1");
+            }
+            try (Site site = new Site(product(cluster), root, large)) {
                 install(site, cluster);
-                List<Row> rows = missing(cluster, runs);
                 for (Row row : rows) {
                     if (!measure(site, cluster, row)
                             || (row != rows.getLast() && !recovers(site))) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -42,6 +43,25 @@ record Faults(Site site, int primary) {
     List<Double> postmasterKilled() {
         String pid = query("SELECT split_part(pg_read_file('postmaster.pid'), E'\\n', 1)");
         return failover(() -> site.shell(primary, "kill -KILL " + Long.parseLong(pid)));
+    }
+
+    /// The postmaster then terminates all sessions at once. Commits resume after its crash recovery or after a failover.
+    List<Double> backendKilled() {
+        List<Commit> commits;
+        double seconds;
+        try (Writers writers = steadyWriters(site.network().vip())) {
+            long begin = System.nanoTime();
+            String output =
+                    site.sql(primary, "postgres", "COPY (SELECT) TO PROGRAM 'kill -KILL $PPID'")
+                            .output();
+            if (!output.contains("server closed the connection")) {
+                throw new IllegalStateException("the backend was not killed: " + output);
+            }
+            long terminated = System.nanoTime() + Duration.ofSeconds(1).toNanos();
+            seconds = pauseUntil(commit -> commit.time() - terminated > 0, writers, begin);
+            commits = writers.commits();
+        }
+        return List.of(seconds, lostAfterRepair(commits));
     }
 
     /// Patroni accepts only its synchronous standby as the successor.
@@ -134,7 +154,11 @@ record Faults(Site site, int primary) {
     /// @return the longest pause since `begin` in seconds; infinite if there was no such commit in time
     private static double pauseUntilFailover(Writers writers, long begin) {
         String old = writers.commits().getFirst().postmaster();
-        while (writers.commits().getLast().postmaster().equals(old)) {
+        return pauseUntil(commit -> !commit.postmaster().equals(old), writers, begin);
+    }
+
+    private static double pauseUntil(Predicate<Commit> recovered, Writers writers, long begin) {
+        while (!recovered.test(writers.commits().getLast())) {
             if (System.nanoTime() - begin > FAILOVER_MAX.toNanos()) {
                 return Double.POSITIVE_INFINITY;
             }

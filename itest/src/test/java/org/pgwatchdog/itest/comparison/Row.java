@@ -16,6 +16,7 @@ enum Row {
             "pgbench",
             new Figure("latency with 1 client, ms", 2),
             new Figure("transactions per second with 8 clients", 0)),
+    BACKEND_KILLED("one backend process killed", Figure.PAUSE, Figure.LOST),
     OFF("primary's host off", Figure.PAUSE, Figure.LOST),
     PARTITIONED("primary's host partitioned", Figure.PAUSE, Figure.LOST),
     FROZEN("primary's host frozen", Figure.PAUSE, Figure.LOST),
@@ -26,6 +27,10 @@ enum Row {
     LOST_ROWS("partition in which clients still reach the primary", Figure.LOST),
     REBOOT_STANDBY("a standby's host reboots", Figure.REFUSED, Figure.PAUSE),
     REBOOT_VIP("the host with the virtual IP reboots", Figure.REFUSED, Figure.PAUSE),
+    LARGE_BACKEND_KILLED(
+            "after 1.5 GB of WAL: one backend process killed", Figure.PAUSE, Figure.LOST),
+    LARGE_SWITCHOVER("after 1.5 GB of WAL: planned switchover", Figure.PAUSE, Figure.LOST),
+    LARGE_OFF("after 1.5 GB of WAL: primary's host off", Figure.PAUSE, Figure.LOST),
     /// The last one, because it changes the cluster's configuration.
     THROUGHPUT("share of a direct connection", Throughput.figures());
 
@@ -49,6 +54,11 @@ enum Row {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /// Whether the servers have data to write and replay. These rows get a cluster of their own.
+    boolean isLarge() {
+        return name().startsWith("LARGE_");
+    }
+
     String title() {
         return title;
     }
@@ -59,16 +69,20 @@ enum Row {
 
     /// Takes the measurement once on a healthy cluster, and returns a value for each figure.
     List<Double> measure(Site site, int primary, Duration idleAge) {
+        if (isLarge()) {
+            new Workloads(site).writeWithoutCheckpoint(primary);
+        }
         Faults faults = new Faults(site, primary);
         return switch (this) {
             case IDLE -> new IdleCost(site).after(idleAge);
             case STALE_READS -> new Workloads(site).missedReads();
             case PGBENCH -> new Workloads(site).pgbench();
-            case OFF -> faults.hostOff();
+            case BACKEND_KILLED, LARGE_BACKEND_KILLED -> faults.backendKilled();
+            case OFF, LARGE_OFF -> faults.hostOff();
             case PARTITIONED -> faults.hostPartitioned();
             case FROZEN -> faults.hostFrozen();
             case KILLED -> faults.postmasterKilled();
-            case SWITCHOVER -> faults.switchover();
+            case SWITCHOVER, LARGE_SWITCHOVER -> faults.switchover();
             case POWER -> faults.powerFailure(Site.ALL);
             case POWER_WITHOUT_PRIMARY -> faults.powerFailure(Site.allBut(primary));
             case LOST_ROWS -> faults.partitionWithClients();

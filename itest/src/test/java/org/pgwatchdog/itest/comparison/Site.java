@@ -19,6 +19,7 @@ import org.pgwatchdog.itest.net.Layout;
 import org.pgwatchdog.itest.net.TestHosts;
 import org.pgwatchdog.itest.net.WorkingDirectory;
 import org.pgwatchdog.itest.systemd.SystemdHost;
+import org.pgwatchdog.itest.systemd.VolatileDisk;
 
 /// Three hosts `pg1` to `pg3` that run one [Product], and a client on the same switch. Hosts are numbered from 0.
 final class Site implements AutoCloseable {
@@ -37,12 +38,16 @@ final class Site implements AutoCloseable {
 
     private final Product product;
     private final Path root;
+    private final boolean hasVolumes;
+    private final Map<Integer, WriteLimit> limits = new ConcurrentHashMap<>();
     private final TestHosts network = TestHosts.create(Layout.SWITCH, ALL.size(), 0);
     private final WorkingDirectory disks = WorkingDirectory.of(network);
     private final Map<Integer, SystemdHost> running = new ConcurrentHashMap<>();
 
     /// @param root the installed Debian, on top of which each host has its own disk
-    Site(Product product, Path root) {
+    /// @param hasVolumes whether these disks are file systems with a [WriteLimit], which lose unsynced data with the power
+    Site(Product product, Path root, boolean hasVolumes) {
+        this.hasVolumes = hasVolumes;
         this.product = product;
         this.root = root;
     }
@@ -115,7 +120,12 @@ final class Site implements AutoCloseable {
     }
 
     void boot(int host) {
-        running.put(host, SystemdHost.boot(network.renew(host), root, disks.directory(name(host))));
+        Path directory = disks.directory(name(host));
+        Path disk = hasVolumes ? VolatileDisk.in(directory) : directory;
+        running.put(host, SystemdHost.boot(network.renew(host), root, disk));
+        if (hasVolumes && WriteLimit.isSupported()) {
+            limits.put(host, WriteLimit.on(machine(host)));
+        }
     }
 
     /// The cable goes first, so that the other hosts learn nothing from the end of the processes.
@@ -123,6 +133,7 @@ final class Site implements AutoCloseable {
         synchronized (network) {
             network.pullCable(host);
         }
+        Optional.ofNullable(limits.remove(host)).ifPresent(WriteLimit::close);
         machine(host).close();
         running.remove(host);
     }
@@ -221,6 +232,7 @@ final class Site implements AutoCloseable {
     public void close() {
         try (disks;
                 network) {
+            limits.values().forEach(WriteLimit::close);
             running.values().forEach(SystemdHost::close);
         }
     }

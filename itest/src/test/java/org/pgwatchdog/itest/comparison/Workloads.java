@@ -84,4 +84,31 @@ record Workloads(Site site) {
         }
         return Double.parseDouble(line.group(1));
     }
+
+    /// Writes about 1.5 GB of WAL after a checkpoint, and keeps the servers from beginning another one.
+    void writeWithoutCheckpoint(int primary) {
+        for (int host : Site.ALL) {
+            runScript(
+                    host,
+                    """
+                    ALTER SYSTEM SET max_wal_size = '4GB';
+                    ALTER SYSTEM SET checkpoint_timeout = '30min';
+                    SELECT pg_reload_conf();
+                    """);
+        }
+        runScript(
+                primary,
+                """
+                DROP TABLE IF EXISTS bulk;
+                CHECKPOINT;
+                CREATE TABLE bulk WITH (autovacuum_enabled = off)
+                    AS SELECT n, ''::char(200) AS pad FROM generate_series(1, 6000000) n;
+                """);
+        site.awaitHealth();
+    }
+
+    private void runScript(int host, String sql) {
+        site.shell(
+                host, "runuser -u postgres -- psql -Xq -v ON_ERROR_STOP=1 <<'END'\n" + sql + "END");
+    }
 }
