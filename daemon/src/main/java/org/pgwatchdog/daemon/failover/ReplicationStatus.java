@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.daemon.json.JsonOut;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.replication.rules.Details;
@@ -27,6 +28,8 @@ public record ReplicationStatus(
         Optional<Forecast> forecast,
         Set<Integer> detached) {
     public static final ReplicationStatus NONE = new ReplicationStatus(List.of(), Optional.empty());
+
+    private static final long SHORT_STEP_MILLIS = 2_000;
 
     /// The result of a failover prediction.
     public enum Verdict {
@@ -140,11 +143,29 @@ public record ReplicationStatus(
                 .put("delayed", report.isDelayedStandby())
                 .put("slot", slot.map(Report.Slot::name))
                 .put("slotBytes", slot.map(Report.Slot::keptBytes))
+                .put("steps", longSteps(report).stream().map(ReplicationStatus::stepJson).toList())
                 .put(
                         "trouble",
                         report.trouble().isNone()
                                 ? null
                                 : withTrouble(new JsonOut(), report.trouble()));
+    }
+
+    /// The steps of a server that have run long enough to be shown.
+    public static List<StepProgress> longSteps(Report report) {
+        return report.details().measurements().steps().stream()
+                .filter(step -> step.elapsedMillis() >= SHORT_STEP_MILLIS)
+                .toList();
+    }
+
+    private static JsonOut stepJson(StepProgress step) {
+        return new JsonOut()
+                .put("name", step.name())
+                .put("doneBytes", step.doneBytes())
+                .put("totalBytes", step.totalBytes() > 0 ? step.totalBytes() : null)
+                .put("elapsedMs", step.elapsedMillis())
+                .put("remainingMs", step.remainingMillis() >= 0 ? step.remainingMillis() : null)
+                .put("idleMs", step.idleMillis());
     }
 
     /// The member `failover` of the status document; empty without `manage_replication`.

@@ -1,9 +1,12 @@
 package org.pgwatchdog.daemon.status;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.TreeMap;
+import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeSnapshot;
@@ -253,7 +256,36 @@ public final class MetricsText {
             for (Report report : reports) {
                 sample(labelsOf(report.backend(), all), bit(!report.trouble().isNone()));
             }
+            longSteps(reports, all);
         }
+    }
+
+    private void longSteps(List<Report> reports, List<PoolConfig.Backend> backends) {
+        Map<String, StepProgress> steps = new LinkedHashMap<>();
+        for (Report report : reports) {
+            for (StepProgress step : ReplicationStatus.longSteps(report)) {
+                steps.put(
+                        labelsOf(report.backend(), backends) + "," + label("step", step.name()),
+                        step);
+            }
+        }
+        gauges(
+                "backend_step_elapsed_seconds",
+                "Time for which a long step of this server, such as a base backup, has been running.");
+        steps.forEach((labels, step) -> sample(labels, step.elapsedMillis() / 1e3));
+        gauges("backend_step_idle_seconds", "Time since this step last made progress.");
+        steps.forEach((labels, step) -> sample(labels, step.idleMillis() / 1e3));
+        gauges("backend_step_done_bytes", "Amount of data that this step has processed.");
+        steps.forEach((labels, step) -> sample(labels, (double) step.doneBytes()));
+        gauges(
+                "backend_step_size_bytes",
+                "Estimated amount of data that this step has to process, or 0 if it is unknown.");
+        steps.forEach((labels, step) -> sample(labels, (double) step.totalBytes()));
+        gauges(
+                "backend_step_remaining_seconds",
+                "Estimated time until this step ends, if there is an estimate.");
+        steps.values().removeIf(step -> step.remainingMillis() < 0);
+        steps.forEach((labels, step) -> sample(labels, step.remainingMillis() / 1e3));
     }
 
     private void failover(Forecast forecast, List<PoolConfig.Backend> backends) {

@@ -25,9 +25,17 @@ public final class StableStatus {
                     "phi",
                     "lagBytes",
                     "lossBytes",
+                    "doneBytes",
+                    "totalBytes",
+                    "remainingMs",
+                    "idleMs",
                     "slotBytes");
 
     private static final String HEARD = "heardMs";
+    private static final String ELAPSED = "elapsedMs";
+
+    /// The progress of a long step is worth an update this often.
+    private static final long PROGRESS_MILLIS = 3_000;
 
     private StableStatus() {}
 
@@ -54,6 +62,8 @@ public final class StableStatus {
                     JsonElement value = member.getValue();
                     if (member.getKey().equals(HEARD) && !value.isJsonNull()) {
                         rest.addProperty(HEARD, value.getAsLong() < SILENCE_MILLIS);
+                    } else if (member.getKey().equals(ELAPSED)) {
+                        rest.addProperty(ELAPSED, value.getAsLong() / PROGRESS_MILLIS);
                     } else if (!TICKING.contains(member.getKey())) {
                         rest.add(member.getKey(), of(value));
                     }

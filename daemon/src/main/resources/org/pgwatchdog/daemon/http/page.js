@@ -2,6 +2,7 @@
 // The status page.
 
 const SILENCE = 5000; // as the daemon has it: a shorter silence is no news
+const STEP_IDLE = 15000; // A shorter time without progress is normal for a long step.
 const ALIVE = 20000; // the daemon says something every 15 s at least
 
 /** A time that goes on: "12 s". */
@@ -184,12 +185,21 @@ function nodeCard(s, node) {
 /** The troubles that replace "writes" or "follows" in the description of a server. */
 const HALTED = new Map([["primary commits-wait", "commits wait"], ["primary wal-stalled", "WAL stalled"], ["standby ahead-of-primary", "ahead of the primary"], ["standby replay-paused", "replay paused"]]);
 
+/** The progress of a long step, such as a base backup. */
+function stepLine({name, doneBytes, totalBytes, elapsedMs, remainingMs, idleMs}) {
+  const idle = idleMs >= STEP_IDLE;
+  const amount = totalBytes ? `${bytes(doneBytes)} of ${bytes(totalBytes)} (${Math.floor(100 * doneBytes / totalBytes)}%)` : doneBytes && `${bytes(doneBytes)} so far`;
+  const outlook = idle ? `no progress for ${span(idleMs)}` : remainingMs !== null && `about ${span(remainingMs)} left`;
+  return el("p", idle ? "warn" : "", [`${name.replaceAll("-", " ")} running for ${span(elapsedMs)}`, amount, outlook].filter(Boolean).join(", "));
+}
+
 /** What a database says of itself, with manage_replication. */
 function replicationLines(r) {
   if (!r) return [];
   const doing = r.state === "primary" ? "writes" : r.state === "unknown" ? "no answer" : r.state !== "standby" ? r.state.replace("-", " ")
     : !r.streaming ? "receives nothing" : r.follows === null ? "streams from elsewhere" : `follows PostgreSQL ${r.follows}`;
   const lines = [el("p", "quiet", [HALTED.get(`${r.state} ${r.trouble?.code}`) ?? doing, r.timeline && `timeline ${r.timeline}`, r.slot && `slot ${r.slot}`].filter(Boolean).join(", "))];
+  lines.push(...(r.steps ?? []).map(stepLine));
   if (r.trouble) lines.push(el("p", "bad", r.trouble.cause), el("p", "", r.trouble.remedy));
   return lines;
 }

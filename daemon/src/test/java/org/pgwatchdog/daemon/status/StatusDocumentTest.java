@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.core.model.BackendState;
 import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.ClusterSnapshot;
@@ -31,6 +32,8 @@ import org.pgwatchdog.daemon.Samples;
 import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.lifecheck.detect.Suspicion;
 import org.pgwatchdog.replication.PromotionSummary;
+import org.pgwatchdog.replication.report.Measurements;
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -407,6 +410,33 @@ class StatusDocumentTest {
         assertThat(metrics(MetricsFormat.OPEN_METRICS, document))
                 .contains("\npgwatchdog_clients_served 0\n");
         assertThat(metrics(MetricsFormat.OPEN_METRICS)).contains("\npgwatchdog_clients_served 1\n");
+    }
+
+    @Test
+    void longStepsAreInTheMetricsAndRefreshOpenPages() {
+        assertThat(metrics(MetricsFormat.OPEN_METRICS, rewinding(6_000, 18_000)))
+                .containsPattern("step_elapsed_seconds\\{backend=\"0\".*,step=\"rewind\"} 6\n")
+                .containsPattern("step_done_bytes\\{.*} 100\n")
+                .containsPattern("step_size_bytes\\{.*} 400\n")
+                .containsPattern("step_remaining_seconds\\{.*} 18\n");
+        assertThat(metrics(MetricsFormat.OPEN_METRICS, rewinding(6_000, StepProgress.UNKNOWN)))
+                .doesNotContain("step_remaining_seconds{");
+        assertThat(rewinding(500, 18_000).toJson()).contains("\"steps\":[]");
+        assertThat(StableStatus.of(rewinding(6_000, 18_000).toJson()))
+                .isEqualTo(StableStatus.of(rewinding(7_000, 17_000).toJson()))
+                .isNotEqualTo(StableStatus.of(rewinding(9_000, 15_000).toJson()));
+    }
+
+    private static StatusDocument rewinding(long elapsedMillis, long remainingMillis) {
+        var step = new StepProgress("rewind", 100, 400, elapsedMillis, remainingMillis, 0);
+        Report report =
+                Report.of(0, Report.State.REPAIRING)
+                        .with(Details.NONE.with(Measurements.NONE.with(step)));
+        return document(
+                Samples.snapshot(WatchdogState.LEADER),
+                REACH,
+                true,
+                new ReplicationStatus(List.of(report), Optional.empty()));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package org.pgwatchdog.daemon.cli;
 
+import static org.pgwatchdog.daemon.cli.AmountText.bytes;
+
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -25,7 +27,6 @@ final class StatusText {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss");
-    private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB");
 
     /// The number of changes of the primary that are shown. The JSON has more.
     private static final int PRIMARY_CHANGES_MAX = 5;
@@ -58,6 +59,7 @@ final class StatusText {
         shown.text.append('\n');
         shown.nodes();
         shown.backends(answers);
+        shown.longSteps();
         shown.failover();
         shown.primaryChanges();
         shown.warnings(warnings);
@@ -375,6 +377,14 @@ final class StatusText {
         }
     }
 
+    private void longSteps() {
+        for (Backend backend : status.backends()) {
+            for (Status.Step step : backend.steps()) {
+                line("progress", "backend " + backend.id() + ": " + AmountText.progress(step));
+            }
+        }
+    }
+
     private void failover() {
         Status.Failover forecast = status.failover();
         if (forecast == null) {
@@ -483,16 +493,6 @@ final class StatusText {
 
     private static String seconds(long millis) {
         return String.format(Locale.ROOT, "%.1f s", millis / 1e3);
-    }
-
-    private static String bytes(long count) {
-        int unit = 0;
-        long rest = count;
-        while (rest >= 10_240 && unit < UNITS.size() - 1) {
-            rest >>= 10;
-            unit++;
-        }
-        return rest + " " + UNITS.get(unit);
     }
 
     /// " since " and the local time, in whole seconds.

@@ -2,6 +2,7 @@ package org.pgwatchdog.daemon.cli;
 
 import java.io.Console;
 import java.io.PrintStream;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,12 @@ final class Terminal {
     /// The text without control characters, by which a node's name could otherwise change the terminal.
     static String harmless(String text) {
         return text.replaceAll("\\p{Cc}", "?");
+    }
+
+    /// Prints a whole line while the line of [#waiting] may be visible.
+    static void printLine(PrintWriter out, String line) {
+        out.println((isThere() ? ERASE_LINE : "") + harmless(line));
+        out.flush();
     }
 
     /// Shows what the command waits for, and for how long, until the result is closed.

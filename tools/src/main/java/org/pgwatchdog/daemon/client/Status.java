@@ -298,6 +298,11 @@ public record Status(
         public Optional<Problem> trouble() {
             return Optional.ofNullable(replication).map(Replication::trouble);
         }
+
+        /// The long steps that are running for this server.
+        public List<Step> steps() {
+            return Optional.ofNullable(replication).map(Replication::steps).orElse(List.of());
+        }
     }
 
     public record Replication(
@@ -309,7 +314,22 @@ public record Status(
             boolean neverPromoted,
             boolean delayed,
             @Nullable String slot,
-            @Nullable Problem trouble) {}
+            @Nullable Problem trouble,
+            @Nullable List<Step> steps) {}
+
+    /// A step whose duration depends on the size of the database, such as a checkpoint or a base backup.
+    public record Step(
+            String name,
+            long doneBytes,
+            @Nullable Long totalBytes,
+            long elapsedMs,
+            @Nullable Long remainingMs,
+            long idleMs) {
+        /// Zero if the total is unknown.
+        public long percent() {
+            return totalBytes == null ? 0 : 100 * doneBytes / Math.max(1, totalBytes);
+        }
+    }
 
     /// What an automatic failover would do now. A status has it only with `manage_replication`.
     public record Failover(

@@ -11,10 +11,15 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.client.Status;
+import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.HistoryEntry;
+import org.pgwatchdog.replication.report.Measurements;
+import org.pgwatchdog.replication.rules.Details;
+import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.session.testing.FreePorts;
 
 class StatusTextTest {
@@ -324,6 +329,24 @@ class StatusTextTest {
                         backend 1 it does not start
                                   see its log\
                         """);
+    }
+
+    @Test
+    void longStepIsShownAsTheDaemonReportsIt() {
+        var step = new StepProgress("rewind", 20L << 30, 80L << 30, 180_000, 540_000, 0);
+        Report report =
+                Report.of(1, Report.State.REPAIRING)
+                        .with(Details.NONE.with(Measurements.NONE.with(step)));
+        var status = JsonParser.parseString(json("null", "null", "null", "[]")).getAsJsonObject();
+        status.add(
+                "backends",
+                JsonParser.parseString(
+                        "[{id:1,host:db,status:down,role:standby,replication:%s}]"
+                                .formatted(ReplicationStatus.NONE.toJson(report))));
+
+        assertThat(text(status, List.of(), false))
+                .containsIgnoringWhitespaces(
+                        "progress  backend 1: rewind running for 3 min, 20 GB of 80 GB (25%), about 9 min left");
     }
 
     @Test
