@@ -107,6 +107,11 @@ public final class SessionException extends Exception {
         return late("no answer within " + limit.toMillis() + " ms", FailureKind.DOWN);
     }
 
+    /// For callers that have given up a query because it makes no progress.
+    public static SessionException stalled(String message) {
+        return late(message, FailureKind.DOWN);
+    }
+
     /// The time limit was reached. A server that accepts the connection and then is silent is [FailureKind#DOWN].
     static SessionException late(String message, FailureKind kind) {
         return new SessionException(message, "", true, kind, null);

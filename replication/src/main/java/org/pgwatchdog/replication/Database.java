@@ -33,9 +33,6 @@ final class Database implements AutoCloseable {
     /// Until a receiver has ended.
     private static final Duration CUT_OFF = Duration.ofSeconds(3);
 
-    /// For a checkpoint, and for reading the sizes of all files.
-    private static final Duration SLOW = Order.Kind.CHECKPOINT.limit().dividedBy(2);
-
     /// For a statement that writes a file.
     static final Duration WRITE = Duration.ofSeconds(3);
 
@@ -58,6 +55,7 @@ final class Database implements AutoCloseable {
     private final ReplayMonitor replay;
     private final WalReceiverProcess receiver;
     private final LastAnswer lastAnswer = new LastAnswer(System::nanoTime);
+    private final Checkpoints checkpoints;
     private final ReentrantLock changing = new ReentrantLock();
     private final AtomicLong failoverOrders = new AtomicLong();
     private volatile boolean repairing;
@@ -86,6 +84,11 @@ final class Database implements AutoCloseable {
         this.promoter = new Promoter(plan, limits, this, sql, questions);
         this.replay = new ReplayMonitor(local);
         this.receiver = new WalReceiverProcess(sql, local);
+        this.checkpoints =
+                new Checkpoints(
+                        this::logins,
+                        local.map(server -> server.data().path()),
+                        LongStep.STALL_LIMIT);
     }
 
     ReplicationPlan.Member member() {
@@ -250,9 +253,9 @@ final class Database implements AutoCloseable {
                     return new Reply(Trouble.NONE, "", report, history, 0, false);
                 }
                 case CHECKPOINT -> {
-                    checkpoint();
+                    checkpoints.write();
                     removeEmptyLostAndFound();
-                    long bytes = size();
+                    long bytes = order.other() < 0 ? checkpoints.databaseBytes() : 0;
                     return new Reply(Trouble.NONE, "", report(), WalHistory.NONE, bytes, false);
                 }
                 case TRY_PORT -> {
@@ -385,14 +388,16 @@ final class Database implements AutoCloseable {
         if (before.has(Flag.DELAYED)) {
             // Its startup process would stop the WAL receiver only after the delay.
             terminateReceiver();
-        } else if (!Polling.until(CUT_OFF, this::hasReceiverExited)) {
+        } else if (!Polling.until(CUT_OFF, this::terminateLingeringReceiver)) {
             throw StepFailure.of(
                     "the WAL receiver of backend " + member.backend() + " has not stopped");
         }
     }
 
     /// Terminates a receiver that has stopped streaming but still runs.
-    private boolean hasReceiverExited() throws IOException {
+    ///
+    /// @return whether the standby had no receiver any more
+    private boolean terminateLingeringReceiver() throws IOException {
         Report.Receiver now = report().receiver();
         if (now.activity() == Report.Activity.BUSY) {
             receiver.terminate();
@@ -500,9 +505,8 @@ final class Database implements AutoCloseable {
                 WRITE);
     }
 
-    /// Until its first checkpoint, a promoted server shows `pg_rewind` its old timeline.
-    void checkpoint() throws SessionException {
-        askSlowly("CHECKPOINT");
+    Checkpoints checkpoints() {
+        return checkpoints;
     }
 
     /// Every base backup and every rewind asks its source for a checkpoint first, so this is done in time for both.
@@ -523,14 +527,6 @@ final class Database implements AutoCloseable {
                 .orElse(reply);
     }
 
-    /// The size of its databases.
-    private long size() throws SessionException {
-        return Long.parseLong(
-                askSlowly("SELECT sum(pg_database_size(oid)) FROM pg_database")
-                        .getFirst()
-                        .getFirst());
-    }
-
     private Sql sessionIn(String database) {
         List<LoginTarget> ways =
                 logins().stream()
@@ -544,13 +540,6 @@ final class Database implements AutoCloseable {
                                         way.applicationName()))
                         .toList();
         return new Sql(() -> ways, false);
-    }
-
-    /// Uses a session of its own, so that neither reports nor another slow query wait for it.
-    private List<List<String>> askSlowly(String query) throws SessionException {
-        try (Sql session = new Sql(this::logins, false)) {
-            return session.ask(query, SLOW);
-        }
     }
 
     @Override

@@ -44,6 +44,7 @@ final class Databases implements AutoCloseable {
     private final Map<Integer, CommitProbe> commitProbes = new TreeMap<>();
     private final RepeatedFailovers repeatedFailovers;
     private final RecordStore records;
+    private final LongRequests longRequests;
     private final Map<Integer, Seen> seen = new ConcurrentHashMap<>();
 
     /// The highest timeline that each server is known to have used.
@@ -63,6 +64,7 @@ final class Databases implements AutoCloseable {
         this.plan = plan;
         this.limits = limits;
         this.cluster = cluster;
+        this.longRequests = new LongRequests(plan.backends(), this::look);
         this.repeatedFailovers = new RepeatedFailovers(plan, this);
         this.records =
                 new RecordStore(cluster::recordMembers, cluster::localRecord, limits.synchronous());
@@ -193,7 +195,7 @@ final class Databases implements AutoCloseable {
         Reply reply =
                 (isHere(order.backend())
                                 ? Optional.<Reply>empty()
-                                : cluster.send(order).map(this::withPriority))
+                                : sendToNode(order).map(this::withPriority))
                         .orElseGet(() -> carryOutHere(order));
         if (reply.succeeded() || order.kind() == Order.Kind.LOOK) {
             note(reply.succeeded() ? reply.report() : Report.unknown(order.backend()));
@@ -205,6 +207,11 @@ final class Databases implements AutoCloseable {
         return cluster.evidence()
                 .map(source -> reply.with(source.last().mark(reply.report())))
                 .orElse(reply);
+    }
+
+    /// Calls [Cluster#send], and waits for a long request while it makes progress.
+    Optional<Reply> sendToNode(Order order) {
+        return longRequests.send(order, () -> cluster.send(order));
     }
 
     /// Sends a request to the node on a backend's host. The reply contains no report about the server.
@@ -259,9 +266,11 @@ final class Databases implements AutoCloseable {
         if (!isHere(backend)) {
             return carryOutOnThisThread(order);
         }
-        return Task.start(
-                        "order-" + order.kind() + "-" + backend, () -> carryOutOnThisThread(order))
-                .await(order.kind().limit().plus(DISK_GRACE))
+        Task<Reply> task =
+                Task.start(
+                        "order-" + order.kind() + "-" + backend, () -> carryOutOnThisThread(order));
+        return longRequests
+                .await(order, task, order.kind().limit().plus(DISK_GRACE))
                 .orElseGet(() ->
                         Reply.failed(
                                 backend,

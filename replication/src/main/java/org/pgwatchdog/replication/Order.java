@@ -19,7 +19,8 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         INSPECT(5),
         /// Make a slot for the other backend.
         ADMIT(5),
-        /// Write a checkpoint, and tell the size of the database.
+        /// Write a checkpoint, or a restartpoint on a standby. If the other number is negative, also report the size of the
+        /// databases, which earlier releases need for a base backup. See [Order#checkpoint].
         CHECKPOINT(120),
         /// Drop a slot that nobody uses.
         DROP_SLOT(5),
@@ -81,9 +82,29 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
             this.seconds = seconds;
         }
 
-        /// How long the sender waits for the reply.
+        /// How long the sender waits for the reply. If the request [#isLong], this time counts from the last progress.
         public Duration limit() {
             return Duration.ofSeconds(seconds);
+        }
+
+        /// Whether its duration depends on the data, so that the sender waits as long as a server reports progress.
+        public boolean isLong() {
+            return switch (this) {
+                case CHECKPOINT,
+                        DEMOTE,
+                        REPLACE_PRIMARY,
+                        SWITCH_OVER,
+                        LEAVE,
+                        RESTART,
+                        RESTART_PRIMARY ->
+                        true;
+                default -> false;
+            };
+        }
+
+        /// The time after which the sender gives up even if there is progress.
+        public Duration totalLimit() {
+            return isLong() ? Duration.ofDays(1) : limit();
         }
 
         /// Whether it is a step of a failover, which only the leader may order.
@@ -111,6 +132,11 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         if (!slot.matches("[a-z0-9_]{0,63}")) {
             throw new IllegalArgumentException("invalid replication slot name");
         }
+    }
+
+    /// A request for a checkpoint that does not read the sizes of all files.
+    public static Order checkpoint(int backend) {
+        return of(Kind.CHECKPOINT, backend, 0);
     }
 
     public static Order of(Kind kind, int backend) {

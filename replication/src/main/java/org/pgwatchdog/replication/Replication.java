@@ -238,7 +238,7 @@ public final class Replication implements AutoCloseable {
                             order.backend(), "backend " + order.backend() + " is the primary")
                     : databases.send(order);
         }
-        Optional<Reply> ofLeader = cluster.leads() ? Optional.empty() : cluster.send(order);
+        Optional<Reply> ofLeader = cluster.leads() ? Optional.empty() : databases.sendToNode(order);
         return ofLeader.orElseGet(() -> lead(order));
     }
 

@@ -155,7 +155,7 @@ record Restarts(Databases databases, Cluster cluster) {
             throw StepFailure.of("backend " + backend + " is no longer the primary");
         }
         // Clients would otherwise wait for this work during the shutdown.
-        Reply _ = databases.send(Order.of(Order.Kind.CHECKPOINT, backend)).orThrow();
+        Reply _ = databases.send(Order.checkpoint(backend)).orThrow();
         return cluster.leadRestart(backend, () -> restartAndWait(backend));
     }
 

@@ -37,7 +37,7 @@ final class RewindRepair {
                                 + " target_session_attrs=read-write",
                         "",
                         upstream.password());
-        Reply _ = databases.send(Order.of(Order.Kind.CHECKPOINT, primary)).orThrow();
+        Reply _ = databases.send(Order.checkpoint(primary)).orThrow();
         repairs.unlessOutdated(
                 basis,
                 () -> {

@@ -99,7 +99,7 @@ final class Sql implements AutoCloseable {
         }
     }
 
-    private record Result(List<List<String>> answer, @Nullable SessionException failure) {
+    record Result(List<List<String>> answer, @Nullable SessionException failure) {
         List<List<String>> rows() throws SessionException {
             if (failure != null) {
                 throw failure;
@@ -167,6 +167,18 @@ final class Sql implements AutoCloseable {
             if (!usable) {
                 end();
             }
+        }
+    }
+
+    /// Opens a further session, which the caller must close.
+    PgSession openSession() throws SessionException {
+        PgSession open = logIn();
+        try {
+            SessionSettings.ADMINISTRATION.applyTo(open, PATIENCE);
+            return open;
+        } catch (SessionException e) {
+            open.close();
+            throw e;
         }
     }
 

@@ -12,7 +12,6 @@ import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
 import org.pgwatchdog.replication.rules.WalHistory;
-import org.pgwatchdog.session.SessionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,13 +77,7 @@ final class StandbyActions {
                                 : "cannot replay the primary's WAL with its settings: restarting it with the primary's values");
                 unlessOutdated(basis, () -> database.restart(basis.own()));
             }
-            case CHECKPOINT -> {
-                try {
-                    database.checkpoint();
-                } catch (SessionException e) {
-                    throw StepFailure.of(e);
-                }
-            }
+            case CHECKPOINT -> database.checkpoints().continueInBackground();
             case TERMINATE -> terminate();
         }
     }

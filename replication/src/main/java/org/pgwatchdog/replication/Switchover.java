@@ -101,7 +101,7 @@ record Switchover(Databases databases, Cluster cluster) {
     private void checkpoint(Report primary, Evidence evidence) throws StepFailure {
         if (primary.trouble().code() != Trouble.Code.DISK_FULL
                 && !evidence.hasFullDisk(primary.backend())) {
-            Reply _ = databases.send(Order.of(Order.Kind.CHECKPOINT, primary.backend())).orThrow();
+            Reply _ = databases.send(Order.checkpoint(primary.backend())).orThrow();
         }
     }
 

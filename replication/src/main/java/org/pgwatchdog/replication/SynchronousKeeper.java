@@ -255,7 +255,7 @@ final class SynchronousKeeper implements AutoCloseable {
 
     private void checkpoint() {
         try {
-            database.checkpoint();
+            database.checkpoints().write();
         } catch (SessionException e) {
             LOG.debug("the checkpoint of backend {} has not finished", backend, e);
         }

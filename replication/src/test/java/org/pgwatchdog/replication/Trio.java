@@ -239,16 +239,14 @@ final class Trio implements AutoCloseable {
 
     /// A session such as pgwatchdog has with a server of its own host.
     Sql session(int id) throws IOException {
-        String owner = Files.getOwner(data(id)).getName();
-        LoginTarget login =
-                new LoginTarget(
-                        home.toString(),
-                        ports.get(id),
-                        "postgres",
-                        owner,
-                        PoolPassword.NONE,
-                        "test");
+        LoginTarget login = login(id);
         return new Sql(() -> List.of(login), false);
+    }
+
+    LoginTarget login(int id) throws IOException {
+        String owner = Files.getOwner(data(id)).getName();
+        return new LoginTarget(
+                home.toString(), ports.get(id), "postgres", owner, PoolPassword.NONE, "test");
     }
 
     Path data(int id) {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.pgwatchdog.command.time.TimeLimit;
 
 /// The client side of the control socket: sends one request and reads its answer. A client that follows the event
 /// history then reads one line per event. Not thread-safe.
@@ -87,12 +88,23 @@ public final class ControlClient implements AutoCloseable {
         return exchange(socket, request, request.answerTimeout());
     }
 
-    /// Sends one request, waits at most `limit` for its answer, and closes.
+    /// Sends one request, waits at most `limit` for its answer, and closes. For a long request about the databases, the limit
+    /// only applies to a daemon that has stopped responding, because the daemon itself waits for progress.
     public static ControlAnswer exchange(Path socket, ControlRequest request, Duration limit)
             throws IOException {
         try (ControlClient client = ask(socket, request)) {
+            if (request instanceof ControlRequest.Database(var order) && order.kind().isLong()) {
+                client.awaitWhileDaemonResponds(limit, new TimeLimit(order.kind().totalLimit()));
+            }
             return client.answer(limit);
         }
+    }
+
+    private void awaitWhileDaemonResponds(Duration limit, TimeLimit total) throws IOException {
+        while (selector.select(limit.toMillis()) == 0 && !total.spent()) {
+            ControlAnswer _ = exchange(socket, new ControlRequest.Status());
+        }
+        selector.selectedKeys().clear();
     }
 
     /// Reads the answer.

@@ -269,7 +269,8 @@ final class NodeCluster implements Cluster, Nodes {
     /// The reply has its own time limit, but an operator should not wait minutes for a host that has lost power.
     private Reply await(PendingReply<Reply> pending, Order order) throws RequestFailure {
         boolean isPlanned =
-                !order.kind().isOfFailover() && order.kind().limit().compareTo(LONG_ORDER) >= 0;
+                !order.kind().isOfFailover()
+                        && order.kind().totalLimit().compareTo(LONG_ORDER) >= 0;
         return isPlanned ? pending.awaitUnless(this::isLost) : pending.await();
     }
 

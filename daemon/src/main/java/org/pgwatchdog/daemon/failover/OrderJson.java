@@ -43,7 +43,7 @@ public final class OrderJson {
                     new Codec<>(order -> of(order).toString(), text -> order(parse(text))),
                     new Codec<>(reply -> of(reply).toString(), text -> reply(parse(text))),
                     failure -> of(Reply.failed(-1, failure.causeMessage())).toString(),
-                    order -> order.kind().limit(),
+                    order -> order.kind().totalLimit(),
                     Tls.OPTIONAL);
 
     private OrderJson() {}

@@ -25,6 +25,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.bridge.hook.HookNode;
 import org.pgwatchdog.bridge.hook.HookPlaceholders;
+import org.pgwatchdog.replication.Order;
 
 @Tag("slow")
 class ControlSocketTest {
@@ -99,6 +101,22 @@ class ControlSocketTest {
     }
 
     @Test
+    void aLongRequestIsAwaitedWhileTheDaemonResponds() throws Exception {
+        var late = new CompletableFuture<ControlAnswer>();
+        controlHandler.lateAnswer = late;
+        var request = new ControlRequest.Database(Order.checkpoint(0));
+        var answer =
+                new FutureTask<>(
+                        () -> ControlClient.exchange(socket, request, Duration.ofMillis(300)));
+        new Thread(answer).start();
+
+        await().until(() -> controlHandler.asked.size() > 3);
+        late.complete(ControlAnswer.done("written"));
+
+        assertThat(answer.get().text()).isEqualTo("written");
+    }
+
+    @Test
     void largeAnswerArrivesWhole() throws IOException {
         controlHandler.data.addProperty("long", "x".repeat(1_000_000));
         ControlAnswer answer = ControlClient.exchange(socket, new ControlRequest.Status(), LIMIT);
@@ -121,7 +139,7 @@ class ControlSocketTest {
     @Test
     void waitingNoticesDelayNobody() throws IOException {
         CompletableFuture<ControlAnswer> late = new CompletableFuture<>();
-        controlHandler.noticeAnswer = late;
+        controlHandler.lateAnswer = late;
         try (ControlClient waiting = ControlClient.ask(socket, new ControlRequest.Notify(NOTICE))) {
             await().until(() -> controlHandler.asked.size() == 1);
 
@@ -256,7 +274,7 @@ class ControlSocketTest {
         final List<Consumer<JsonObject>> followers = new CopyOnWriteArrayList<>();
         final JsonObject data = new JsonObject();
         volatile boolean fails;
-        volatile @Nullable CompletableFuture<ControlAnswer> noticeAnswer;
+        volatile @Nullable CompletableFuture<ControlAnswer> lateAnswer;
 
         @Override
         public CompletionStage<ControlAnswer> answer(ControlRequest request) {
@@ -265,8 +283,10 @@ class ControlSocketTest {
                         new IllegalStateException("the core does not answer"));
             }
             asked.add(request);
-            CompletableFuture<ControlAnswer> late = noticeAnswer;
-            if (request instanceof ControlRequest.Notify && late != null) {
+            CompletableFuture<ControlAnswer> late = lateAnswer;
+            if ((request instanceof ControlRequest.Notify
+                            || request instanceof ControlRequest.Database)
+                    && late != null) {
                 return late;
             }
             return CompletableFuture.completedStage(

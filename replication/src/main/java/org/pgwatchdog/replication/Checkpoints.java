@@ -1,0 +1,124 @@
+package org.pgwatchdog.replication;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.command.progress.ProcessActivity;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.session.LoginTarget;
+import org.pgwatchdog.session.PgSession;
+import org.pgwatchdog.session.SessionException;
+
+/// Requests checkpoints from one server, and waits while they make progress. Each request has its own session, so that no report
+/// waits for it. Thread-safe.
+final class Checkpoints {
+    /// The limit for a server on a host without pgwatchdog. SQL does not show the progress of an immediate checkpoint. TCP
+    /// keepalives end the wait earlier if that host fails.
+    private static final Duration UNOBSERVED_MAX = Duration.ofHours(1);
+
+    /// How long [#continueInBackground] waits.
+    private static final Duration FOREGROUND = Duration.ofSeconds(2);
+
+    private static final Duration POLL = Duration.ofMillis(250);
+
+    private static final String CHECKPOINTER =
+            "SELECT coalesce(max(pid), 0) FROM pg_stat_activity WHERE backend_type = 'checkpointer'";
+
+    private final Supplier<List<LoginTarget>> logins;
+    private final Optional<Path> directory;
+    private final Duration stallLimit;
+    private @Nullable Task<Trouble> background;
+
+    /// @param directory the data directory; empty if the server is on another host
+    Checkpoints(Supplier<List<LoginTarget>> logins, Optional<Path> directory, Duration stallLimit) {
+        this.logins = logins;
+        this.directory = directory;
+        this.stallLimit = stallLimit;
+    }
+
+    /// Writes a checkpoint, or a restartpoint on a standby.
+    void write() throws SessionException {
+        ask("CHECKPOINT", CHECKPOINTER);
+    }
+
+    /// Begins a checkpoint unless that of an earlier call is still running, and waits only briefly.
+    synchronized void continueInBackground() throws StepFailure {
+        if (background == null || background.result().isDone()) {
+            background = Task.start("checkpoint", this::tryToWrite);
+        }
+        Trouble failure = background.await(FOREGROUND).orElse(Trouble.NONE);
+        if (!failure.isNone()) {
+            throw new StepFailure(failure);
+        }
+    }
+
+    private Trouble tryToWrite() {
+        try {
+            write();
+            return Trouble.NONE;
+        } catch (SessionException e) {
+            return StepFailure.of(e).trouble();
+        }
+    }
+
+    /// The size of all databases, which earlier releases request together with a checkpoint.
+    long databaseBytes() throws SessionException {
+        return number(
+                ask(
+                        "SELECT sum(pg_database_size(oid)) FROM pg_database",
+                        "SELECT pg_backend_pid()"));
+    }
+
+    /// @param worker a query for the ID of the process that does the work
+    private List<List<String>> ask(String query, String worker) throws SessionException {
+        // With "keeps", a login to a busy server has more time.
+        try (Sql sql = new Sql(logins, directory.isPresent());
+                PgSession session = sql.openSession()) {
+            if (directory.isEmpty()) {
+                return session.ask(query, UNOBSERVED_MAX);
+            }
+            long pid = number(session.ask(worker, Sql.PATIENCE));
+            try (LongStep step =
+                    LongStep.begin(directory.get(), LongStep.Kind.CHECKPOINT, stallLimit)) {
+                long before = ProcessActivity.writtenBytes(pid);
+                step.watch(() -> {
+                    step.report(Math.max(0, ProcessActivity.writtenBytes(pid) - before), 0);
+                    return ProcessActivity.of(pid);
+                });
+                return askWhileProgressing(session, query, step);
+            }
+        }
+    }
+
+    private static List<List<String>> askWhileProgressing(
+            PgSession session, String query, LongStep step) throws SessionException {
+        Task<Sql.Result> answer =
+                Task.start(
+                        "checkpoint-query",
+                        () -> {
+                            try {
+                                return new Sql.Result(
+                                        session.ask(query, Order.Kind.CHECKPOINT.totalLimit()),
+                                        null);
+                            } catch (SessionException e) {
+                                return new Sql.Result(List.of(), e);
+                            }
+                        });
+        boolean _ = step.await(() -> !answer.outlasts(POLL));
+        Optional<Sql.Result> result = answer.await(Duration.ZERO);
+        if (result.isEmpty()) {
+            session.abort();
+            throw SessionException.stalled(step.describeStall());
+        }
+        return result.get().rows();
+    }
+
+    private static long number(List<List<String>> rows) {
+        return Long.parseLong(rows.getFirst().getFirst());
+    }
+}
