@@ -2,21 +2,20 @@ package org.pgwatchdog.database;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.command.progress.LongStep;
 
 /// Replays all WAL of a stopped server in single-user mode and ends it with a shutdown checkpoint. Blocks.
 ///
 /// `pg_rewind` takes the end of the target's WAL from `pg_control`, and before PostgreSQL 16 it takes the target's timeline
 /// from the last checkpoint. Both can be outdated even after a clean shutdown of a standby: the standby may not have
 /// replayed everything, or there may have been no checkpoint since a promotion.
-record CrashRecovery(DataDirectory data) {
-    private static final Duration LIMIT = Duration.ofDays(1);
-
+record CrashRecovery(DataDirectory data, DetachedProgram program) {
     /// `DB_SHUTDOWNED`: the last WAL record is the checkpoint that `pg_control` names.
     private static final int SHUT_DOWN_AS_PRIMARY = 1;
 
@@ -48,19 +47,39 @@ record CrashRecovery(DataDirectory data) {
         PostgresPrograms programs = PostgresPrograms.of(data);
         checkConsistency(ControlData.of(data).position());
         List<String> words = arguments(programs);
+        program.begin(DetachedProgram.Purpose.CRASH_RECOVERY, Map.of());
         try {
             // Single-user mode refuses standby.signal, and with recovery.signal it would promote.
             DurableFiles.delete(data.path().resolve("recovery.signal"));
             DurableFiles.delete(data.path().resolve("standby.signal"));
-            CommandOutcome outcome = programs.attempt("postgres", words, "", LIMIT);
-            if (!outcome.succeeded()) {
-                throw RewindRefusal.temporary(
-                        "crash recovery in single-user mode failed: "
-                                + PostgresPrograms.complaint(outcome),
-                        "");
-            }
-        } finally {
+            program.launch(programs, "postgres", words, "");
+        } catch (IOException e) {
+            finish();
+            throw e;
+        }
+        CommandOutcome outcome = await();
+        if (!outcome.succeeded()) {
+            throw RewindRefusal.temporary(
+                    "crash recovery in single-user mode failed: "
+                            + PostgresPrograms.complaint(outcome),
+                    "");
+        }
+    }
+
+    /// Waits for the recovery that this process or an earlier one has started.
+    CommandOutcome await() throws IOException {
+        try (LongStep step = LongStep.begin(data.path(), LongStep.Kind.CRASH_RECOVERY)) {
+            CommandOutcome outcome = program.await(step);
+            finish();
+            return outcome;
+        }
+    }
+
+    private void finish() throws IOException {
+        try {
             data.markStandby();
+        } finally {
+            program.forget();
         }
     }
 

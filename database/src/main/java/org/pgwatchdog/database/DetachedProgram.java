@@ -54,11 +54,16 @@ final class DetachedProgram {
     /// The names are stored in the record.
     enum Purpose {
         CRASH_RECOVERY,
+        DRY_RUN,
         REWIND,
         BASE_BACKUP,
         RESTORE;
 
         boolean isPartOfRewind() {
+            return this == DRY_RUN || leavesNoStandbySignal();
+        }
+
+        boolean leavesNoStandbySignal() {
             return this == CRASH_RECOVERY || this == REWIND;
         }
     }
@@ -134,7 +139,7 @@ final class DetachedProgram {
             throws IOException {
         Stored stored = required();
         CommandLine command = programs.commandLine(name, arguments, password);
-        if (stored.pending().purpose().isPartOfRewind()) {
+        if (stored.pending().purpose().leavesNoStandbySignal()) {
             command = PostgresPrograms.inShell(command, THEN_MARK_STANDBY, data.path().toString());
         }
         String _ = PostgresPrograms.printed(name, stored.shell().start(programs, command));

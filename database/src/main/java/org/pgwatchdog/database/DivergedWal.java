@@ -1,14 +1,14 @@
 package org.pgwatchdog.database;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.command.progress.LongStep;
 
 /// A copy of the WAL that a rewind removes. With it, an operator can recover the transactions that the primary never got.
 ///
@@ -22,6 +22,9 @@ public record DivergedWal(
 
     private static final String READY = ".ready";
 
+    /// The subdirectory for segments that are only set aside during the rewind.
+    private static final String SET_ASIDE = "for-recovery";
+
     /// Copies the files of a server that has been shut down cleanly. They are on the disk when this returns.
     ///
     /// @param stateDirectory is used if the parent of the data directory is not writable
@@ -34,23 +37,37 @@ public record DivergedWal(
         String identity = real + " " + data.control().systemId() + " " + divergence + "\n";
         Path directory =
                 pending(place, prefix, identity).orElse(place.resolve(prefix + Disk.stamp()));
-        Set<Path> files = files(data, divergence);
-        long bytes = 0;
-        long present = 0;
-        for (Path file : files) {
-            bytes += Files.size(file);
-            present += Files.exists(directory.resolve(Disk.name(file))) ? Files.size(file) : 0;
-        }
-        checkRoom(place, bytes - present);
-        if (!Files.exists(directory.resolve(PENDING))) {
-            Disk.createDirectory(directory, real);
-            Disk.store(real, directory.resolve(PENDING), identity);
-        }
-        for (Path file : files) {
-            Path copy = directory.resolve(Disk.name(file));
-            if (!Files.exists(copy) || Files.mismatch(file, copy) >= 0) {
-                Disk.copy(file.toRealPath(), copy);
+        // The server may have recycled these files since an earlier attempt.
+        Disk.remove(directory.resolve(SET_ASIDE));
+        AtomicLong bytes = new AtomicLong();
+        AtomicLong present = new AtomicLong();
+        try (LongStep step = LongStep.begin(data.path(), LongStep.Kind.WAL_COPY)) {
+            forEachFile(
+                    data,
+                    divergence,
+                    file -> {
+                        step.noteActivity(bytes.addAndGet(Files.size(file)));
+                        present.addAndGet(
+                                Files.exists(directory.resolve(Disk.name(file)))
+                                        ? Files.size(file)
+                                        : 0);
+                    });
+            checkRoom(place, bytes.get() - present.get());
+            if (!Files.exists(directory.resolve(PENDING))) {
+                Disk.createDirectory(directory, real);
+                Disk.store(real, directory.resolve(PENDING), identity);
             }
+            AtomicLong done = new AtomicLong();
+            forEachFile(
+                    data,
+                    divergence,
+                    file -> {
+                        Path copy = directory.resolve(Disk.name(file));
+                        if (!Files.exists(copy) || Files.mismatch(file, copy) >= 0) {
+                            Disk.copy(file.toRealPath(), copy);
+                        }
+                        step.report(done.addAndGet(Files.size(file)), bytes.get());
+                    });
         }
         long timeline = ControlData.of(data).position().timeline();
         long end = new WalFiles(data).end(timeline).orElse(divergence.offset());
@@ -59,7 +76,7 @@ public record DivergedWal(
                 directory.resolve("README"),
                 readme(real, divergence, new WalPosition(timeline, end), directory));
         return new DivergedWal(
-                directory, divergence, Math.max(0, end - divergence.offset()), bytes);
+                directory, divergence, Math.max(0, end - divergence.offset()), bytes.get());
     }
 
     private static String readme(Path data, WalPosition from, WalPosition to, Path directory) {
@@ -90,21 +107,57 @@ public record DivergedWal(
         DurableFiles.delete(directory.resolve(PENDING));
     }
 
-    /// Copies unarchived segments from before the divergence back into `pg_wal`. Recovery begins at the last common
-    /// checkpoint, but `pg_rewind` may remove a segment that the source no longer has.
-    void returnCommonSegments(DataDirectory data) throws IOException {
-        for (Path file : Disk.list(directory)) {
-            String name = Disk.name(file);
-            Path original = data.path().resolve("pg_wal").resolve(name);
-            if (name.matches("[0-9A-F]{24}") && !Files.exists(original)) {
-                long end =
-                        (Long.parseLong(name.substring(8, 16), 16) << 32)
-                                + (Long.parseLong(name.substring(16), 16) + 1) * Files.size(file);
-                if (end <= divergence.offset()) {
-                    Disk.copy(file, original);
-                }
-            }
+    /// Sets a segment aside until [#returnCommonSegments]. The source must not have it, because `pg_rewind` would then write to it.
+    void setAside(DataDirectory data, Path segment) throws IOException {
+        Path place = directory.resolve(SET_ASIDE);
+        if (!Files.exists(place)) {
+            Disk.createDirectory(place, data.path());
         }
+        Path link = place.resolve(Disk.name(segment));
+        try {
+            DurableFiles.syncName(Files.createLink(link, segment));
+        } catch (FileSystemException _) { // The directory is on another file system.
+            checkRoom(place, Files.size(segment));
+            Disk.copy(segment, link);
+        }
+    }
+
+    /// Returns the segments from before the divergence to `pg_wal`, from which `pg_rewind` removes what the source no longer has.
+    /// Those that had not been archived get that status again.
+    void returnCommonSegments(DataDirectory data) throws IOException {
+        Path wal = data.path().resolve("pg_wal");
+        Path place = directory.resolve(SET_ASIDE);
+        try (LongStep step = LongStep.begin(data.path(), LongStep.Kind.WAL_COPY)) {
+            if (Files.exists(place)) {
+                Disk.forEach(
+                        place,
+                        file -> {
+                            step.noteActivity(file.hashCode());
+                            if (SegmentNames.isSegment(file)) {
+                                Disk.move(file, wal.resolve(Disk.name(file)));
+                            }
+                        });
+                DurableFiles.sync(wal);
+                Disk.remove(place);
+            }
+            Disk.forEach(
+                    directory,
+                    file -> {
+                        step.noteActivity(file.hashCode());
+                        String name = Disk.name(file);
+                        if (SegmentNames.isSegment(file) && endOf(file) <= divergence.offset()) {
+                            if (!Files.exists(wal.resolve(name))) {
+                                Disk.copy(file, wal.resolve(name));
+                            }
+                            new ArchiveStatus(data).markReady(name);
+                        }
+                    });
+        }
+    }
+
+    private static long endOf(Path segment) throws IOException {
+        long size = Math.max(1, Files.size(segment));
+        return (new SegmentNames(size).number(Disk.name(segment)) + 1) * size;
     }
 
     private static Optional<Path> pending(Path place, String prefix, String identity)
@@ -120,28 +173,28 @@ public record DivergedWal(
         return Optional.empty();
     }
 
-    private static Set<Path> files(DataDirectory data, WalPosition divergence) throws IOException {
+    private static void forEachFile(
+            DataDirectory data, WalPosition divergence, Disk.Visitor visitor) throws IOException {
         Path wal = data.path().resolve("pg_wal");
-        Set<Path> files = new TreeSet<>(List.of(data.path().resolve("global/pg_control")));
-        int newest = Timeline.newest(data.path());
-        if (newest == 0) {
-            throw new IOException("could not read " + wal);
-        }
-        for (long timeline = divergence.timeline(); timeline <= newest; timeline++) {
-            new WalFiles(data)
-                    .segments(timeline).stream()
-                            .filter(segment ->
-                                    segment.start() + segment.size() > divergence.offset())
-                            .forEach(segment -> files.add(segment.file()));
-        }
-        for (Path file : Disk.list(wal)) {
-            String name = Disk.name(file);
-            if (name.endsWith(".history")
-                    || Files.exists(wal.resolve("archive_status/" + name + READY))) {
-                files.add(file);
-            }
-        }
-        return files;
+        visitor.visit(data.path().resolve("global/pg_control"));
+        Disk.forEach(
+                wal,
+                file -> {
+                    String name = Disk.name(file);
+                    if (name.endsWith(".history")
+                            || Files.exists(wal.resolve("archive_status/" + name + READY))
+                            || hasWalAfter(divergence, file)) {
+                        visitor.visit(file);
+                    }
+                });
+    }
+
+    private static boolean hasWalAfter(WalPosition divergence, Path file) throws IOException {
+        return SegmentNames.isSegment(file)
+                && SegmentNames.timeline(Disk.name(file)) >= divergence.timeline()
+                && WalFiles.segment(file)
+                        .filter(it -> it.start() + it.size() > divergence.offset())
+                        .isPresent();
     }
 
     private static void checkRoom(Path place, long bytes) throws IOException {

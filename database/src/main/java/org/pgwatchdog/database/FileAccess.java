@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
+import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.shell.ShellWord;
 
 /// Finds files whose permissions would stop a rewind or a base backup half way. The dry run of `pg_rewind` does not find
@@ -24,21 +25,20 @@ final class FileAccess {
     /// Makes the database's files writable for their owner, including those in tablespaces and behind a link `pg_wal`.
     ///
     /// @throws RewindRefusal naming a file that stays unwritable
-    void makeDatabaseWritable() throws IOException {
-        for (Path entry : Disk.list(data)) {
-            if (HostFiles.isDatabase(entry)) {
-                makeWritable(entry);
-            }
+    void makeDatabaseWritable(LongStep step) throws IOException {
+        for (Path entry : Disk.list(data, HostFiles::isDatabase)) {
+            makeWritable(entry, step);
         }
     }
 
-    private void makeWritable(Path file) throws IOException {
+    private void makeWritable(Path file, LongStep step) throws IOException {
+        step.noteActivity(file.hashCode());
         PosixFileAttributes found = Disk.attributes(file);
         if (found.isSymbolicLink()) {
             // These are the only links that pg_rewind follows.
             if (file.equals(data.resolve("pg_wal"))
                     || data.resolve("pg_tblspc").equals(file.getParent())) {
-                makeWritable(file.toRealPath());
+                makeWritable(file.toRealPath(), step);
             }
             return;
         }
@@ -50,11 +50,13 @@ final class FileAccess {
             throw denied(file, "cannot be written by " + server.owner().getName());
         }
         if (found.isDirectory()) {
-            for (Path entry : Disk.list(file)) {
-                if (!StorageLayout.staysOnVolume(entry)) {
-                    makeWritable(entry);
-                }
-            }
+            Disk.forEach(
+                    file,
+                    entry -> {
+                        if (!StorageLayout.staysOnVolume(entry)) {
+                            makeWritable(entry, step);
+                        }
+                    });
         }
     }
 
@@ -72,7 +74,7 @@ final class FileAccess {
         if (!Files.isDirectory(location)
                 || !Files.getOwner(location).equals(server.owner())
                 || !Files.isWritable(location)
-                || !Disk.list(location).stream().allMatch(StorageLayout::staysOnVolume)) {
+                || !Disk.allMatch(location, StorageLayout::staysOnVolume)) {
             throw RewindRefusal.temporary(
                     "the primary has a new tablespace in " + location,
                     "make that an empty directory of "

@@ -545,14 +545,14 @@ public final class LocalServer {
 
     /// Finds out whether the stopped server can be rewound. Changes nothing.
     public void rehearseRewind(Upstream source) throws IOException {
-        new Rewind(data, unfinished).rehearse(source);
+        new Rewinder(this).rehearse(source);
     }
 
     /// Takes from the stopped server what the primary never got. If this fails and it [#isHalfRewound], it has to be copied anew.
     ///
     /// @param source the primary, with a database to log in to
     public void rewind(Upstream source, Upstream upstream) throws IOException {
-        new Rewind(data, unfinished).carryOut(source, upstream);
+        new Rewinder(this).carryOut(source, upstream);
     }
 
     /// Replaces the database by a base backup of the primary, and leaves it stopped. If an earlier call was interrupted while

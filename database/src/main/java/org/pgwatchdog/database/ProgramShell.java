@@ -109,8 +109,7 @@ record ProgramShell(UUID id, Path output, Path status) {
             return new CommandOutcome.Exited(Integer.parseInt(code), messages());
         }
         return code.equals(NOT_STARTED)
-                ? new CommandOutcome.NotStarted(
-                        "pgwatchdog was stopped before it started the program")
+                ? new CommandOutcome.NotStarted("it was not started")
                 : new CommandOutcome.Interrupted(Duration.ZERO, messages(), List.of());
     }
 

@@ -5,68 +5,97 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.command.progress.LongStep;
 
 /// Fetches WAL segments that `pg_rewind` lacks from the archive into `pg_wal`. The option `--restore-target-wal` cannot do
 /// that: PostgreSQL 12 lacks it, 13 and 14 do not find Debian's configuration, and [StartOverrides] hide the command.
 final class RestoredWal {
+    /// The time for one segment.
     private static final Duration LIMIT = Duration.ofMinutes(5);
+
     private static final Duration READING_LIMIT = Duration.ofSeconds(10);
-    private static final Pattern PLACEHOLDER = Pattern.compile("%[fpr%]");
+
+    /// Segments that may not be needed take at most this fraction of the free space, so that the rewind has room.
+    private static final int FREE_SPACE_DIVISOR = 4;
 
     /// PostgreSQL restores to this name, too, and removes what is left there.
     private static final String TEMPORARY = "pg_wal/RECOVERYXLOG";
 
     private final DataDirectory data;
     private final Path wal;
+    private final ServerShell shell;
 
     /// `pg_rewind` reads backwards and begins again after each missing segment, so each call fetches twice as many.
     private long batch = 1;
 
     RestoredWal(DataDirectory data) {
         this.data = data;
+        this.shell = new ServerShell(data);
+        shell.rememberEnvironment();
         this.wal = data.path().resolve("pg_wal");
     }
 
     /// Fetches this segment, and as far as possible the missing ones after it and some before it.
     void fetch(String name) throws IOException {
+        String need = "pg_rewind needs the WAL segment " + name;
+        String command = requiredCommand(need + ", which has been removed");
+        try (LongStep step = LongStep.begin(data.path(), LongStep.Kind.WAL_COPY)) {
+            try {
+                restore(command, name);
+            } catch (IOException e) {
+                throw unavailable(need, e);
+            }
+            SegmentNames names = new SegmentNames(Files.size(wal.resolve(name)));
+            long timeline = SegmentNames.timeline(name);
+            long first = names.number(name);
+            long last = first;
+            while (restoreIfMissing(command, names.name(timeline, last + 1))) {
+                last++;
+                step.report((last - first + 1) * names.size(), 0);
+            }
+            long room =
+                    Files.getFileStore(wal).getUsableSpace() / FREE_SPACE_DIVISOR / names.size();
+            long lowest = Math.max(1, first - Math.min(batch - 1, room));
+            while (first > lowest && restoreIfMissing(command, names.name(timeline, first - 1))) {
+                first--;
+                step.report((last - first + 1) * names.size(), 0);
+            }
+            batch = Math.min(batch, room + 1) * 2;
+        }
+    }
+
+    /// Checks that the archive has a segment that the rewound server will replay. The segment is not kept.
+    void require(String name) throws IOException {
+        String need =
+                "after a rewind, it would need the WAL segment "
+                        + name
+                        + ", which the primary has removed";
+        String command = requiredCommand(need);
+        try (LongStep _ = LongStep.begin(data.path(), LongStep.Kind.WAL_COPY)) {
+            download(command, name);
+        } catch (IOException e) {
+            throw unavailable(need, e);
+        } finally {
+            DurableFiles.delete(data.path().resolve(TEMPORARY));
+        }
+    }
+
+    private String requiredCommand(String need) throws IOException {
         String command = restoreCommand();
         if (command.isBlank()) {
             throw RewindRefusal.permanent(
-                    "pg_rewind needs the WAL segment " + name + ", which has been removed",
+                    need,
                     "raise %s or set restore_command for future rewinds"
                             .formatted(
                                     data.version() < 13 ? "wal_keep_segments" : "wal_keep_size"));
         }
-        try {
-            restore(command, name);
-        } catch (IOException e) {
-            throw RewindRefusal.temporary(
-                    "pg_rewind needs the WAL segment " + name + ", and " + e.getMessage(),
-                    "check restore_command and the archive");
-        }
-        long size = Files.size(wal.resolve(name));
-        long later = 1;
-        while (restoreIfMissing(command, neighbor(name, later, size))) {
-            later++;
-        }
-        long earlier = 1;
-        while (earlier < batch && restoreIfMissing(command, neighbor(name, -earlier, size))) {
-            earlier++;
-        }
-        batch *= 2;
+        return command;
     }
 
-    private static String neighbor(String name, long distance, long size) {
-        long perGroup = (1L << 32) / size;
-        long number =
-                Long.parseLong(name.substring(8, 16), 16) * perGroup
-                        + Long.parseLong(name.substring(16), 16);
-        long other = Math.max(1, number + distance);
-        return name.substring(0, 8) + "%08X%08X".formatted(other / perGroup, other % perGroup);
+    private static RewindRefusal unavailable(String need, IOException e) {
+        return RewindRefusal.temporary(
+                need + ", and " + e.getMessage(), "check restore_command and the archive");
     }
 
     private boolean restoreIfMissing(String command, String name) {
@@ -82,30 +111,10 @@ final class RestoredWal {
     }
 
     private void restore(String command, String name) throws IOException {
-        if (Files.getFileStore(wal).getUsableSpace() < Disk.RESERVE) {
-            throw new IOException("there is no room for it in " + wal);
-        }
-        String script =
-                PLACEHOLDER
-                        .matcher(command)
-                        .replaceAll(found -> Matcher.quoteReplacement(value(found.group(), name)));
-        List<String> words =
-                List.of(
-                        "-c",
-                        "cd \"$0\" && exec /bin/sh -c \"$1\"",
-                        data.path().toString(),
-                        script);
         Path temporary = data.path().resolve(TEMPORARY);
-        DurableFiles.delete(temporary);
         try {
-            CommandOutcome outcome = PostgresPrograms.of(data).attempt("/bin/sh", words, "", LIMIT);
-            String _ = PostgresPrograms.printed("restore_command", outcome);
-            long size = Files.exists(temporary) ? Files.size(temporary) : 0;
-            if (size < 1 << 20 || Long.bitCount(size) != 1) {
-                throw new IOException("restore_command has not delivered a complete segment");
-            }
-            Disk.permit(
-                    temporary, Disk.directoryMode(data.path()) == 0750 ? "rw-r-----" : "rw-------");
+            download(command, name);
+            Disk.fileIn(data.path()).applyTo(temporary);
             DurableFiles.sync(temporary);
             Disk.store(data.path(), wal.resolve("archive_status/" + name + ".done"), "");
             DurableFiles.rename(temporary, wal.resolve(name));
@@ -114,13 +123,20 @@ final class RestoredWal {
         }
     }
 
-    private static String value(String placeholder, String name) {
-        return switch (placeholder) {
-            case "%f" -> name;
-            case "%p" -> TEMPORARY;
-            case "%r" -> "0".repeat(24); // The command must not clean up the archive.
-            default -> "%";
-        };
+    private void download(String command, String name) throws IOException {
+        if (Files.getFileStore(wal).getUsableSpace() < Disk.RESERVE) {
+            throw new IOException("there is no room for it in " + wal);
+        }
+        Path temporary = data.path().resolve(TEMPORARY);
+        DurableFiles.delete(temporary);
+        String _ =
+                PostgresPrograms.printed(
+                        "restore_command",
+                        shell.run(WalArchive.expand(command, name, TEMPORARY), LIMIT));
+        long size = Files.exists(temporary) ? Files.size(temporary) : 0;
+        if (size < 1 << 20 || Long.bitCount(size) != 1) {
+            throw new IOException("restore_command has not delivered a complete segment");
+        }
     }
 
     /// The setting without the temporary overrides. They stay in force: PostgreSQL reads a copy of `postgresql.auto.conf`.

@@ -128,7 +128,7 @@ public final class WalArchive {
     }
 
     /// Replaces PostgreSQL's placeholders. `%r` gets the lowest possible name, so that a command removes no older file.
-    private static String expand(String command, String name, String path) {
+    static String expand(String command, String name, String path) {
         return PLACEHOLDER
                 .matcher(command)
                 .replaceAll(found ->

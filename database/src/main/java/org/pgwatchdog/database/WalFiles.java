@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Finds the end of the WAL in `pg_wal` without a running server. Reads a few pages only, because a failover waits for it.
 ///
@@ -26,6 +27,9 @@ record WalFiles(DataDirectory data) {
     private static final int SHORT_HEADER = 24;
     private static final int LONG_HEADER = 40;
     private static final int RECORD_HEADER = 24;
+
+    /// The data of a checkpoint record has a header of two bytes, and begins with the redo point.
+    private static final int REDO_POINT = RECORD_HEADER + 2;
 
     /// A segment that holds the WAL which its name promises.
     ///
@@ -79,7 +83,58 @@ record WalFiles(DataDirectory data) {
         return files;
     }
 
-    private static Optional<Segment> segment(Path file) throws IOException {
+    /// The names for this server's size of segments.
+    SegmentNames names() throws IOException {
+        AtomicLong size = new AtomicLong();
+        boolean none =
+                Disk.allMatch(
+                        directory(),
+                        file -> {
+                            if (SegmentNames.isSegment(file)) {
+                                segment(file).ifPresent(found -> size.set(found.size()));
+                            }
+                            return size.get() == 0;
+                        });
+        if (none) {
+            throw new IOException(directory() + " has no WAL segment");
+        }
+        return new SegmentNames(size.get());
+    }
+
+    /// Reads the redo point from the checkpoint record at this LSN. The record may continue on the next page or segment.
+    long redoPoint(long checkpoint) throws IOException {
+        SegmentNames names = names();
+        long timeline = ControlData.of(data).position().timeline();
+        List<WalPosition> ancestors = TimelineHistory.read(data, timeline);
+        ByteBuffer record =
+                ByteBuffer.allocate(REDO_POINT + Long.BYTES).order(ByteOrder.nativeOrder());
+        long lsn = checkpoint;
+        while (record.hasRemaining()) {
+            Path file = directory().resolve(names.name(timeline, ancestors, lsn / names.size()));
+            Segment segment =
+                    segment(file).orElseThrow(() -> new IOException("could not read " + file));
+            if (lsn % segment.pageSize() == 0) {
+                lsn += lsn == segment.start() ? LONG_HEADER : SHORT_HEADER;
+            }
+            int length =
+                    (int)
+                            Math.min(
+                                    record.remaining(),
+                                    segment.pageSize() - lsn % segment.pageSize());
+            try (FileChannel channel = FileChannel.open(file)) {
+                record.put(read(channel, lsn - segment.start(), length).array());
+            }
+            lsn += length;
+        }
+        return record.getLong(REDO_POINT);
+    }
+
+    private Path directory() {
+        return data.path().resolve("pg_wal");
+    }
+
+    /// Reads the header of a segment; empty if the file is missing, recycled or preallocated
+    static Optional<Segment> segment(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {
             ByteBuffer header = read(channel, 0, LONG_HEADER);
             String name = String.valueOf(file.getFileName());

@@ -98,4 +98,9 @@ public interface Cluster {
 
     /// Records an event of a failover or switchover, if this process keeps an event history.
     default void recordEvent(PromotionEvent code, String text) {}
+
+    /// Whether this process is ending only to be started again.
+    default boolean isRestarting() {
+        return false;
+    }
 }

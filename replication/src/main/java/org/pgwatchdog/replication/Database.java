@@ -206,7 +206,8 @@ final class Database implements AutoCloseable {
     }
 
     private Report examine() {
-        if (repairing) {
+        if (repairing
+                || local.filter(it -> it.hasPendingRewind() || it.hasPendingCopy()).isPresent()) {
             return Report.of(member.backend(), Report.State.REPAIRING);
         }
         Report report = replay.measure(promoter.observe(examination::report));

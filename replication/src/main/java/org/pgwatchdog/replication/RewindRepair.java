@@ -3,6 +3,7 @@ package org.pgwatchdog.replication;
 import java.io.IOException;
 import org.pgwatchdog.database.DivergedWal;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.database.ProgramContinues;
 import org.pgwatchdog.database.RewindRefusal;
 import org.pgwatchdog.database.Rewinder;
 import org.pgwatchdog.database.Upstream;
@@ -50,7 +51,9 @@ final class RewindRepair {
                     try {
                         database.repair(() -> stopAndRewind(basis, source, upstream));
                     } catch (StepFailure e) {
-                        repairs.startAfterFailure();
+                        if (!database.server().hasPendingRewind()) {
+                            repairs.startAfterFailure();
+                        }
                         throw e;
                     }
                     repairs.start(false);
@@ -58,7 +61,31 @@ final class RewindRepair {
                 });
     }
 
-    private void stopAndRewind(Basis basis, Upstream source, Upstream upstream) throws StepFailure {
+    /// Completes the step that an earlier process has begun. If it was only a preparation, the rewind is decided on again.
+    void resume() throws StepFailure {
+        LocalServer server = database.server();
+        String password = database.upstream(backend, "").password();
+        database.change(() -> {
+            try {
+                if (new Rewinder(server).resume(password)) {
+                    repairs.start(false);
+                    repairs.tell(false, "is rewound");
+                }
+            } catch (IOException e) {
+                reportIfUnusable(server, e);
+                throw e;
+            }
+        });
+    }
+
+    private void reportIfUnusable(LocalServer server, IOException e) {
+        if (server.isHalfRewound() && !server.hasPendingRewind()) {
+            repairs.tell(true, "is unusable: " + e.getMessage());
+        }
+    }
+
+    private void stopAndRewind(Basis basis, Upstream source, Upstream upstream)
+            throws StepFailure, ProgramContinues {
         LocalServer server = database.server();
         Rewinder rewinder = new Rewinder(server);
         try {
@@ -73,12 +100,11 @@ final class RewindRepair {
             }
             repairs.tell(true, describe(kept));
             rewinder.execute(kept, source, upstream);
+        } catch (ProgramContinues e) {
+            throw e;
         } catch (IOException e) {
-            if (server.isHalfRewound()) {
-                repairs.tell(true, "is unusable: " + e.getMessage());
-                throw StepFailure.of(e);
-            }
-            throw failure(basis, e);
+            reportIfUnusable(server, e);
+            throw server.isHalfRewound() ? StepFailure.of(e) : failure(basis, e);
         }
     }
 

@@ -82,6 +82,31 @@ final class StandbyActions {
         }
     }
 
+    /// The repair that has been begun and not completed, usually by an earlier process.
+    Optional<Upkeep.Step> pendingRepair() {
+        return database.local()
+                .filter(it -> it.hasPendingRewind() || it.hasPendingCopy())
+                .map(it -> it.hasPendingRewind() ? Upkeep.Step.REWIND : Upkeep.Step.COPY);
+    }
+
+    /// Completes the [#pendingRepair].
+    ///
+    /// @return false if another process is doing so
+    boolean resume(Upkeep.Step step) throws StepFailure {
+        try {
+            if (!database.server().adoptProgram()) {
+                return false;
+            }
+        } catch (IOException e) {
+            throw StepFailure.of(e);
+        }
+        LOG.info("resuming the repair of backend {}", backend);
+        if (step == Upkeep.Step.REWIND) {
+            rewindRepair.resume();
+        }
+        return true;
+    }
+
     /// A stalled primary is better than none, so it is terminated only if a standby can take over.
     private void terminate() throws StepFailure {
         Forecast forecast = databases.forecast(databases.lookAtAll().values(), false);

@@ -31,7 +31,7 @@ final class StandbySupervisor implements AutoCloseable {
 
     private static final Duration ALERT_FOR = Duration.ofSeconds(10);
 
-    /// How long the end of this process waits for a rewind, which would leave the database unusable.
+    /// How long a stop waits for a rewind, because a shutdown of the host or the container may follow and terminate it.
     private static final Duration REWIND_AT_END = Duration.ofSeconds(30);
 
     /// How long a rewind waits for the segments that the server had not archived.
@@ -166,7 +166,7 @@ final class StandbySupervisor implements AutoCloseable {
         while (!closed) {
             try {
                 if (isResponsible() && !database.isLeaving()) {
-                    round();
+                    repairs.pendingRepair().ifPresentOrElse(this::resume, this::round);
                 } else {
                     trouble = Trouble.NONE;
                 }
@@ -255,6 +255,24 @@ final class StandbySupervisor implements AutoCloseable {
         } finally {
             rewinds = false;
         }
+        ended(step, result);
+    }
+
+    private void resume(Upkeep.Step step) {
+        rewinds = step == Upkeep.Step.REWIND;
+        busy = true;
+        try {
+            if (repairs.resume(step)) {
+                ended(step, Trouble.NONE);
+            }
+        } catch (StepFailure e) {
+            ended(step, e.trouble());
+        } finally {
+            rewinds = false;
+        }
+    }
+
+    private void ended(Upkeep.Step step, Trouble result) {
         if (step == Upkeep.Step.COPY) {
             copyNotTaken = result.isNone() ? "" : result.toString();
         }
@@ -336,7 +354,17 @@ final class StandbySupervisor implements AutoCloseable {
         closed = true;
         backlog.ifPresent(ArchiveBacklog::close);
         inherited.ifPresent(InheritedWal::close);
-        boolean _ = Polling.until(REWIND_AT_END, () -> !rewinds);
+        database.local()
+                .ifPresent(server -> {
+                    boolean _ =
+                            Polling.until(
+                                    REWIND_AT_END,
+                                    () ->
+                                            !rewinds
+                                                    || !server.isHalfRewound()
+                                                    || cluster.isRestarting());
+                    server.detachFromProgram();
+                });
         if (repairs.isFetching()) {
             // Ends pg_basebackup. Other programs go on: one may be starting PostgreSQL.
             thread.interrupt();

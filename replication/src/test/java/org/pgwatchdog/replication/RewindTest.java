@@ -3,6 +3,7 @@ package org.pgwatchdog.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,12 +13,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.database.DivergedWal;
 import org.pgwatchdog.database.RewindRefusal;
 import org.pgwatchdog.database.Rewinder;
 import org.pgwatchdog.database.TimelineHistory;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 
 /// Rewinds of real servers, in the states and with the files that they have in production.
@@ -244,6 +247,143 @@ class RewindTest {
             assertThat(trio.rows(0)).as(Trio.ROWS).isEqualTo("1,2");
             assertThat(trio.report(0).trouble()).isEqualTo(Trouble.NONE);
         }
+    }
+
+    /// The node restarts during the crash recovery, the dry run and the rewind. The last one ends while no node runs.
+    @Test
+    void rewindSurvivesRestartsOfItsNode() throws Exception {
+        try (Trio trio = new Trio().form()) {
+            trio.paused = true;
+            trio.restarting = true;
+            trio.sql(0, "INSERT INTO written VALUES (1)");
+            cutOffWith(trio, "1", 1, 2);
+            trio.sql(0, "INSERT INTO written VALUES (2)");
+            trio.stop(0, "immediate");
+            promote(trio, 1);
+            holdPrograms(trio);
+            trio.paused = false;
+
+            for (String step : List.of("recovery", "dry-run", "rewind")) {
+                trio.until(step, () -> Files.exists(home(trio, step + ".runs")));
+                trio.stopNode(0);
+                trio.until("the end of the node", () -> LongStep.runningIn(trio.data(0)).isEmpty());
+                trio.startNode(0);
+                trio.until("its progress", () -> !LongStep.runningIn(trio.data(0)).isEmpty());
+                assertThat(trio.report(0).state()).isEqualTo(Report.State.REPAIRING);
+                if (step.equals("rewind")) {
+                    trio.stopNode(0);
+                }
+                trio.sh("touch " + step + ".go");
+            }
+            await().atMost(Trio.PATIENCE)
+                    .until(() -> trio.sh("cat backend-0.program-status").equals("000"));
+            assertThat(trio.data(0).resolve("standby.signal")).exists();
+            assertThat(trio.sh("cat backend-0.program*")).doesNotContain("secret");
+            trio.startNode(0);
+
+            trio.awaitFollowing(0);
+            assertThat(trio.rows(0)).as(Trio.ROWS).isEqualTo("1");
+            assertThat(trio.sh("cat rewind.runs")).isEqualTo("started");
+            assertThat(trio.events).noneMatch(event -> event.contains("unusable"));
+        }
+    }
+
+    /// Has the real programs of server 0 wait for a file. A dry run never ends by itself, as if it had terabytes to transfer.
+    private static void holdPrograms(Trio trio) throws Exception {
+        trio.sh(
+                """
+                real=$(dirname "$(command -v pg_rewind)")
+                mkdir bin; ln -s "$real"/* bin; rm bin/postgres bin/pg_rewind
+                cat >bin/postgres <<END
+                #!/bin/sh
+                program=$real/\\${0##*/}
+                case "\\$*" in
+                    *--single*) step=recovery ;;
+                    *--dry-run*) step=dry-run ;;
+                    *--source-server*) step=rewind ;;
+                    *) exec \\$program "\\$@" ;;
+                esac
+                echo started >>$PWD/\\$step.runs
+                while [ -d $PWD ] && [ ! -e $PWD/\\$step.go ]; do sleep 0.1; done
+                \\$program "\\$@" || exit
+                while [ -d $PWD ] && [ \\$step = dry-run ]; do sleep 0.1; done
+                END
+                chmod +x bin/postgres; cp bin/postgres bin/pg_rewind
+                sed -i "s|^[^ ]*|$PWD/bin/postgres|" d0/postmaster.opts
+                """);
+    }
+
+    @Test
+    void rewindBeginsOnlyIfTheServerCanRecoverAfterwards() throws Exception {
+        try (Trio trio = new Trio("checkpoint_completion_target = 0.01").form()) {
+            trio.paused = true;
+            String redo = checkpointOverTwoSegments(trio);
+            trio.sql(0, "INSERT INTO written VALUES (1)");
+            cutOffWith(trio, "1", 1, 2);
+            trio.sql(0, "INSERT INTO written VALUES (2)");
+            trio.stop(0, "immediate");
+            promote(trio, 1);
+            String first = trio.sql(1, "SELECT pg_walfile_name(pg_switch_wal())");
+            trio.sh("mkdir elsewhere; mv d1/pg_wal/%s elsewhere".formatted(first));
+            trio.sql(1, "INSERT INTO written VALUES (3); CHECKPOINT");
+            trio.sh("rm -f d1/pg_wal/00000001????????????????");
+
+            trio.sh("echo text >d1/base/1/note; chmod 0 d1/base/1/note");
+            assertThat(refusal(trio, 0, false)).hasMessageContaining("base/1/note");
+            assertThat(refusalAfter(trio, "rm d1/base/1/note", true))
+                    .hasMessageContaining(first + ", which the primary has removed");
+            assertThat(
+                            refusalAfter(
+                                    trio,
+                                    "echo \"restore_command = 'cp ../archive/%f %p'\" >>d0/postgresql.conf",
+                                    false))
+                    .hasMessageContainingAll(first, "restore_command failed");
+            assertThat(
+                            refusalAfter(
+                                    trio,
+                                    "mv elsewhere archive; mv d0/pg_wal/" + redo + " .",
+                                    false))
+                    .hasMessageContaining(redo);
+            trio.sh("mv " + redo + " d0/pg_wal");
+            rewind(trio, 0);
+            trio.paused = false;
+
+            trio.awaitFollowing(0);
+            trio.until(Trio.ROWS, () -> trio.rows(0).equals("1,3"));
+        }
+    }
+
+    private static RewindRefusal refusalAfter(Trio trio, String script, boolean permanent)
+            throws Exception {
+        trio.sh(script);
+        return refusal(trio, 0, permanent);
+    }
+
+    /// Switches segments until that happens during a checkpoint, as it always does under load.
+    ///
+    /// @return the segment with the redo point, which is older than that with the checkpoint record
+    private static String checkpointOverTwoSegments(Trio trio) throws Exception {
+        String psql = "psql -Xq -d '%s' -c ".formatted(trio.asOwner(0).conninfo());
+        trio.sql(0, "CHECKPOINT; CREATE TABLE filler AS SELECT generate_series(1, 2000) n");
+        String query =
+                "SELECT redo_wal_file FROM pg_control_checkpoint() WHERE redo_wal_file < pg_walfile_name(checkpoint_lsn)";
+        String backup =
+                trio.server(0).data().version() < 15
+                        ? "pg_start_backup('spread', false, false)"
+                        : "pg_backup_start('spread')";
+        trio.until(
+                "a spread checkpoint",
+                () -> {
+                    trio.sh(
+                            psql
+                                    + "'UPDATE filler SET n = n' -c \"SELECT "
+                                    + backup
+                                    + "\" & sleep 1; "
+                                    + psql
+                                    + "'SELECT txid_current()' -c 'SELECT pg_switch_wal()'; wait");
+                    return !trio.sql(0, query).isEmpty();
+                });
+        return trio.sql(0, query);
     }
 
     private static void moveConfigurationAsDebianDoes(Trio trio) throws Exception {

@@ -64,6 +64,9 @@ final class Trio implements AutoCloseable {
     /// Keeps the keepers from undoing what a test prepares.
     volatile boolean paused;
 
+    /// Whether a node that is stopped expects to be started again.
+    volatile boolean restarting;
+
     /// Whether all nodes are in maintenance mode.
     volatile boolean maintenance;
 
@@ -494,6 +497,11 @@ final class Trio implements AutoCloseable {
         @Override
         public boolean leads() {
             return id == 0;
+        }
+
+        @Override
+        public boolean isRestarting() {
+            return restarting;
         }
 
         @Override

@@ -46,6 +46,7 @@ final class HouseRulesTest {
             DirectoryRegisters 4: a draft, which DurableFiles renames
             Disk 7: directory trees, which are synced as a whole
             DiskReserve 6: the part of DurableFiles for full disks
+            DivergedWal 1: a hard link, which it syncs
             EventFile 1: a log, which it syncs
             FlightRecorder 2: a log, which it syncs
             IpcSocketFile 3: a socket

@@ -51,6 +51,7 @@ public final class LongStep implements AutoCloseable {
         REPLAY,
         PROMOTION,
         REWIND,
+        WAL_COPY,
         BASE_BACKUP,
         RESTORE,
         DELETION;

@@ -33,6 +33,7 @@ import org.pgwatchdog.daemon.peer.PendingReply;
 import org.pgwatchdog.daemon.peer.RequestFailure;
 import org.pgwatchdog.daemon.peer.RequestFailure.Reason;
 import org.pgwatchdog.daemon.placement.BackendHosts;
+import org.pgwatchdog.daemon.restart.RestartMark;
 import org.pgwatchdog.database.MaintenanceMarker;
 import org.pgwatchdog.replication.Cluster;
 import org.pgwatchdog.replication.EvidenceSource;
@@ -311,6 +312,11 @@ final class NodeCluster implements Cluster, Nodes {
 
     Maintenance maintenance() {
         return maintenance;
+    }
+
+    @Override
+    public boolean isRestarting() {
+        return RestartMark.of(System.getenv()).isSet();
     }
 
     @Override

@@ -1,0 +1,45 @@
+package org.pgwatchdog.database;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// Converts between the names of WAL segments and their numbers. The number of a segment is its first LSN divided by its size.
+///
+/// @param size `wal_segment_size`
+record SegmentNames(long size) {
+    private static final Pattern NAME = Pattern.compile("[0-9A-F]{24}");
+
+    static boolean isSegment(Path file) {
+        return NAME.matcher(Disk.name(file)).matches();
+    }
+
+    static long timeline(String name) {
+        return Long.parseLong(name, 0, 8, 16);
+    }
+
+    /// @param name with or without the timeline
+    long number(String name) {
+        long digits = Long.parseUnsignedLong(name.substring(name.length() - 16), 16);
+        return (digits >>> 32) * perGroup() + (digits & 0xFFFFFFFFL);
+    }
+
+    String name(long timeline, long number) {
+        return "%08X%08X%08X".formatted(timeline, number / perGroup(), number % perGroup());
+    }
+
+    /// The name of a segment in the history of a timeline. A segment with a switch point has the name of the later timeline.
+    String name(long timeline, List<WalPosition> ancestors, long number) {
+        long owner =
+                ancestors.stream()
+                        .filter(end -> (number + 1) * size <= end.offset())
+                        .mapToLong(WalPosition::timeline)
+                        .findFirst()
+                        .orElse(timeline);
+        return name(owner, number);
+    }
+
+    private long perGroup() {
+        return (1L << 32) / size;
+    }
+}
