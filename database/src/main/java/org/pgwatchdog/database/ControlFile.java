@@ -49,7 +49,7 @@ public record ControlFile(String systemId, int state, WalPosition checkpoint) {
     }
 
     /// Whether the server has replayed no other server's WAL since it last ran as a primary.
-    boolean isOfPrimary() {
+    public boolean isOfPrimary() {
         return isPrimaryAtWork() || state == SHUT_DOWN || state == IN_CRASH_RECOVERY;
     }
 

@@ -155,6 +155,11 @@ public record DataDirectory(Path path) {
         return pid > 1 ? running(pid) : Optional.empty();
     }
 
+    /// The process `startup`, `checkpointer` or `walwriter` of the running server; empty if it has none now.
+    public Optional<ProcessHandle> backgroundProcess(String name) throws IOException {
+        return new ServerProcesses(this).find(name);
+    }
+
     /// Has the server read its configuration again, if it runs.
     void reload() throws IOException {
         postmaster()

@@ -59,6 +59,7 @@ final class Database implements AutoCloseable {
     private final ReentrantLock changing = new ReentrantLock();
     private final AtomicLong failoverOrders = new AtomicLong();
     private volatile boolean repairing;
+    private volatile boolean recoveryAbandoned;
     private volatile TimeLimit leaving = new TimeLimit(Duration.ZERO);
     private volatile Report lastReport = Report.unknown(-1);
 
@@ -213,6 +214,11 @@ final class Database implements AutoCloseable {
         Report report = replay.measure(promoter.observe(examination::report));
         lastReport = report;
         lastAnswer.note(report);
+        if (report.answers()) {
+            recoveryAbandoned = false;
+        } else if (recoveryAbandoned) {
+            report = report.with(report.details().with(Flag.RECOVERY_ABANDONED));
+        }
         return cutOffInFile && report.is(Report.State.STANDBY)
                 ? report.withoutSource(report.receiver().activity())
                 : report;
@@ -226,6 +232,11 @@ final class Database implements AutoCloseable {
     /// The result of the last examination. Returns at once.
     Report lastReport() {
         return lastReport;
+    }
+
+    /// Adds [Flag#RECOVERY_ABANDONED] to its reports until it answers again.
+    void abandonRecovery() {
+        recoveryAbandoned = true;
     }
 
     LastAnswer lastAnswer() {

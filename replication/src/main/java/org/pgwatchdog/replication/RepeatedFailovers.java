@@ -36,6 +36,11 @@ final class RepeatedFailovers {
         }
     }
 
+    /// See [FailoverPace#noteCrash].
+    boolean noteCrash() {
+        return pace.noteCrash(Polling.since(started));
+    }
+
     /// Why a running primary must not be replaced now; empty if it may be.
     Optional<String> objection() {
         return pace.objection(Polling.since(started));

@@ -58,6 +58,7 @@ public final class Replication implements AutoCloseable {
     private final HostDrain drain;
     private final SlowServers slowServers;
     private final LagSample lagSample;
+    private final List<CrashRecoveryWatch> crashRecoveries;
     private final ReentrantLock replacing = new ReentrantLock();
     private final AtomicBoolean switching = new AtomicBoolean();
 
@@ -73,6 +74,7 @@ public final class Replication implements AutoCloseable {
     /// The primary for which this leader has found no successor yet; negative if there is none.
     private volatile int lost = -1;
 
+    private volatile Duration crashRecoveryTimeout = CrashFailover.LOSSLESS_PERIOD;
     private volatile String vacancy = "";
     private List<Report.State> states = List.of();
     private long statesSince;
@@ -99,6 +101,17 @@ public final class Replication implements AutoCloseable {
         this.drain = new HostDrain(cluster, switching::get);
         this.slowServers = new SlowServers(plan, databases, cluster);
         this.lagSample = new LagSample(databases::look);
+        this.crashRecoveries =
+                databases.local().stream()
+                        .map(one ->
+                                new CrashRecoveryWatch(
+                                        one, databases, cluster, () -> crashRecoveryTimeout))
+                        .toList();
+    }
+
+    /// Sets `replication_crash_recovery_timeout`.
+    public void setCrashRecoveryTimeout(Duration timeout) {
+        crashRecoveryTimeout = timeout;
     }
 
     /// Distinguishes slow servers from failed ones.
@@ -110,6 +123,7 @@ public final class Replication implements AutoCloseable {
     public void start() {
         databases.keep(_ -> true);
         databases.keepSynchronousStandbys();
+        crashRecoveries.forEach(CrashRecoveryWatch::start);
         watch.start();
     }
 
@@ -503,6 +517,7 @@ public final class Replication implements AutoCloseable {
 
     @Override
     public void close() {
+        crashRecoveries.forEach(CrashRecoveryWatch::close);
         watch.close();
         databases.close();
     }

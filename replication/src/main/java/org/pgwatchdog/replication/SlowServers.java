@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.replication.rules.ClusterRecord;
@@ -59,6 +60,15 @@ public final class SlowServers {
         } catch (StepFailure _) {
             return false;
         }
+    }
+
+    /// Whether the node of this server reports a crash recovery or a shutdown that makes progress. That node then decides how long
+    /// the cluster waits.
+    public boolean isMakingProgress(int backend) {
+        return databases.look(backend).details().measurements().steps().stream()
+                .filter(step ->
+                        step.is(LongStep.Kind.CRASH_RECOVERY) || step.is(LongStep.Kind.SHUTDOWN))
+                .anyMatch(step -> !step.isStalled());
     }
 
     /// A node of an earlier release cannot perform the test, and a host that does not respond gives no evidence.

@@ -210,6 +210,11 @@ public final class BridgedPool implements LocalPool, HostFailureDetector.Listene
             return isTolerated(backend) && servers.isOnlySlow(backend);
         }
 
+        @Override
+        public boolean isMakingProgress(int backend) {
+            return ledger.isPrimary(backend) && servers.isMakingProgress(backend);
+        }
+
         private boolean isTolerated(int backend) {
             return primaryOnly || ledger.isPrimary(backend);
         }
@@ -310,12 +315,17 @@ public final class BridgedPool implements LocalPool, HostFailureDetector.Listene
                 "failover-review",
                 () -> {
                     Optional<String> objection =
-                            replication.flatMap(managed ->
-                                    managed.slowServers()
-                                            .review(primary, databases.rejectsAllLogins(primary)));
+                            replication.flatMap(managed -> review(managed.slowServers(), primary));
                     boolean _ =
                             core.test(new Event.FailoverReviewed(primary, objection.orElse("")));
                 });
+    }
+
+    /// Nodes of earlier releases vote against a recovering primary after a fixed time.
+    private Optional<String> review(SlowServers servers, int primary) {
+        return databases.isStartingOrStopping(primary) && servers.isMakingProgress(primary)
+                ? Optional.of("its crash recovery or shutdown is making progress")
+                : servers.review(primary, databases.rejectsAllLogins(primary));
     }
 
     @Override

@@ -186,6 +186,11 @@ public final class DatabaseDriver implements DatabaseAccess, AutoCloseable {
                 || healthCheck.filter(check -> check.doLoginsHang(backend)).isPresent();
     }
 
+    /// See [HealthCheck#isStartingOrStopping].
+    boolean isStartingOrStopping(int backend) {
+        return healthCheck.filter(check -> check.isStartingOrStopping(backend)).isPresent();
+    }
+
     private void heard(ReplicationReport report, Consumer<BridgeEvent> listener) {
         for (BackendReplication one : report.backends()) {
             followers.put(one.id(), one);

@@ -67,6 +67,7 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
         Map<Integer, LocalServer> servers = ReplicationWiring.serversOf(settings);
         this.replication =
                 new Replication(plan, ReplicationWiring.limitsOf(settings), servers, cluster);
+        replication.setCrashRecoveryTimeout(settings.crashRecoveryTimeout());
         this.password = new RolePassword(settings, plan, servers, cluster);
         this.local = Set.copyOf(servers.keySet());
         var logins = new ClusterLogins(plan, DerivedLogins.checkUsers(settings.bridge()));

@@ -14,11 +14,20 @@ public record FailoverLimitSettings(long maxLossBytes, Duration stallTimeout) {
     /// The name of the parameter that limits how long the primary may be unable to write WAL.
     public static final String STALL_TIMEOUT = "replication_stall_timeout";
 
+    /// The name of the parameter that limits the primary's crash recovery if a standby can take over.
+    public static final String CRASH_RECOVERY_TIMEOUT = "replication_crash_recovery_timeout";
+
+    private static final long CRASH_RECOVERY_DEFAULT_SECONDS = 300;
+
     /// With a shorter timeout, a healthy primary could be terminated during a burst of disk activity.
     private static final Duration STALL_TIMEOUT_MIN = Duration.ofSeconds(10);
 
     static final List<Parameter> OWN =
-            List.of(Parameter.byteLimit(MAX_LOSS), Parameter.seconds(STALL_TIMEOUT, "0"));
+            List.of(
+                    Parameter.byteLimit(MAX_LOSS),
+                    Parameter.seconds(STALL_TIMEOUT, "0"),
+                    Parameter.period(
+                            CRASH_RECOVERY_TIMEOUT, Long.toString(CRASH_RECOVERY_DEFAULT_SECONDS)));
 
     static FailoverLimitSettings of(ConfigValues values) {
         return new FailoverLimitSettings(
@@ -47,6 +56,10 @@ public record FailoverLimitSettings(long maxLossBytes, Duration stallTimeout) {
         }
         if (timeout.isPositive()) {
             values.warning(STALL_TIMEOUT, ignored, "0");
+        }
+        if (values.time(CRASH_RECOVERY_TIMEOUT).toSeconds() != CRASH_RECOVERY_DEFAULT_SECONDS) {
+            values.warning(
+                    CRASH_RECOVERY_TIMEOUT, ignored, Long.toString(CRASH_RECOVERY_DEFAULT_SECONDS));
         }
     }
 }

@@ -66,6 +66,11 @@ public record WatchdogSettings(
         return FailoverLimitSettings.of(values());
     }
 
+    /// `replication_crash_recovery_timeout`: how long the primary may recover from a crash if a standby can take over.
+    public Duration crashRecoveryTimeout() {
+        return values().time(FailoverLimitSettings.CRASH_RECOVERY_TIMEOUT);
+    }
+
     /// `backend_failover_priority<N>`. A backend with 0 is neither promoted nor made a synchronous standby.
     public int failoverPriority(int backend) {
         return FailoverPriorities.of(values(), backend);

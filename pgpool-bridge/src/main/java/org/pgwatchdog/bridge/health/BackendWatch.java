@@ -37,6 +37,7 @@ final class BackendWatch implements Runnable {
     private final IntPredicate wanted;
     private final HealthListener listener;
     private final Optional<SlownessEvidence> slowness;
+    private final Duration passingMax;
     private final LoginLine line;
     private final PatientLogin patientLogin;
     private final Thread thread;
@@ -44,6 +45,7 @@ final class BackendWatch implements Runnable {
     private final Semaphore bell = new Semaphore(0);
     private volatile Optional<PgSession> watched = Optional.empty();
     private volatile HealthStatistics statistics = HealthStatistics.NONE;
+    private volatile boolean startingOrStopping;
     private Optional<PgSession> session = Optional.empty();
     private TimeLimit sessionLife = new TimeLimit(Duration.ZERO);
     private Optional<BackendHealth> reported = Optional.empty();
@@ -54,12 +56,15 @@ final class BackendWatch implements Runnable {
 
     /// @param slowness present with managed replication
     /// @param loginMax how long a login to a slow server may take
+    /// @param passingMax how long a server may start up or shut down
     BackendWatch(
             BackendTarget target,
             IntPredicate wanted,
             HealthListener listener,
             Optional<SlownessEvidence> slowness,
-            Duration loginMax) {
+            Duration loginMax,
+            Duration passingMax) {
+        this.passingMax = passingMax;
         this.slowness = slowness;
         this.patientLogin = new PatientLogin(target, loginMax);
         this.target = target;
@@ -80,6 +85,10 @@ final class BackendWatch implements Runnable {
 
     HealthStatistics statistics() {
         return statistics;
+    }
+
+    boolean isStartingOrStopping() {
+        return startingOrStopping;
     }
 
     boolean doLoginsHang() {
@@ -241,6 +250,7 @@ final class BackendWatch implements Runnable {
             BackendRole role = role(opened, budget);
             patientLogin.answered();
             passing = Optional.empty();
+            startingOrStopping = false;
             return new ProbeOutcome.Answered(role);
         } catch (SessionException e) {
             endSession();
@@ -257,18 +267,21 @@ final class BackendWatch implements Runnable {
         }
     }
 
-    /// A server that accepts no sessions temporarily counts as failed after [HealthLimits#PASSING_MAX].
+    /// A server that accepts no sessions temporarily counts as failed after [#passingMax], unless it is making progress.
     private ProbeOutcome.Failed judged(SessionException failure) {
-        if (failure.kind() != FailureKind.PASSING) {
+        startingOrStopping = failure.kind() == FailureKind.PASSING;
+        if (!startingOrStopping) {
             return RoleQueries.failed(failure);
         }
         if (passing.isEmpty()) {
-            passing = Optional.of(new TimeLimit(HealthLimits.PASSING_MAX));
+            passing = Optional.of(new TimeLimit(passingMax));
         }
         return passing.get().spent()
+                        && slowness.filter(evidence -> evidence.isMakingProgress(target.id()))
+                                .isEmpty()
                 ? new ProbeOutcome.Failed(
                         "no sessions for "
-                                + HealthLimits.PASSING_MAX.toMinutes()
+                                + passingMax.toMinutes()
                                 + " minutes: "
                                 + failure.getMessage(),
                         false)

@@ -46,7 +46,13 @@ public final class HealthCheck implements AutoCloseable {
             if (target.isChecked()) {
                 watches.put(
                         target.id(),
-                        new BackendWatch(target, wanted, listener, slowness, loginMax));
+                        new BackendWatch(
+                                target,
+                                wanted,
+                                listener,
+                                slowness,
+                                loginMax,
+                                HealthLimits.PASSING_MAX));
             } else if (!target.times().period().isZero()) {
                 LOG.warn(
                         "no health check: health_check_user is empty node={} host={}",
@@ -69,6 +75,13 @@ public final class HealthCheck implements AutoCloseable {
     /// Whether a login to that backend has failed even with the long time limit for slow servers.
     public boolean doLoginsHang(int id) {
         return Optional.ofNullable(watches.get(id)).filter(BackendWatch::doLoginsHang).isPresent();
+    }
+
+    /// Whether that backend has rejected the last login because it is starting up or shutting down.
+    public boolean isStartingOrStopping(int id) {
+        return Optional.ofNullable(watches.get(id))
+                .filter(BackendWatch::isStartingOrStopping)
+                .isPresent();
     }
 
     /// The statistics of that backend; [HealthStatistics#NONE] if it is not checked.

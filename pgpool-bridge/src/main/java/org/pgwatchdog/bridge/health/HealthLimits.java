@@ -28,7 +28,7 @@ public final class HealthLimits {
     public static final Duration UNDECIDED_PAUSE_MAX = Duration.ofSeconds(2);
 
     /// How long a server may start up or shut down, and accept no sessions, before that counts as a failure: the replay
-    /// after a crash takes time. Like Patroni's `primary_start_timeout`.
+    /// after a crash takes time. [SlownessEvidence#isMakingProgress] can extend it.
     public static final Duration PASSING_MAX = Duration.ofMinutes(5);
 
     /// Most connection pools kept for probes on demand; beyond that, the least recently used one is closed.

@@ -7,4 +7,10 @@ public interface SlownessEvidence {
 
     /// Whether this server is still doing its work. Blocks, with a limit.
     boolean isOnlySlow(int backend);
+
+    /// Whether a server that has been starting up or shutting down for [HealthLimits#PASSING_MAX] should get more time. Blocks,
+    /// with a limit.
+    default boolean isMakingProgress(int backend) {
+        return false;
+    }
 }

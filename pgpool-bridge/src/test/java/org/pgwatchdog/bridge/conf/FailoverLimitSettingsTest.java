@@ -69,6 +69,7 @@ class FailoverLimitSettingsTest {
         String limits = "replication_max_loss = 0\nreplication_stall_timeout = 30\n";
 
         assertThat(ignored(limits)).hasSize(2);
+        assertThat(ignored("replication_crash_recovery_timeout = 2\n")).hasSize(1);
         assertThat(ignored(ON + limits)).isEmpty();
         assertThat(ignored("replication_max_loss = -1\nreplication_stall_timeout = 0\n")).isEmpty();
     }

@@ -149,6 +149,7 @@ class ParametersTest {
                     replication_slot_limit  | 0    | 2GB   | -1   | 1PB
                     replication_max_loss    | -1   | 1MB   | -2   | -1kB
                     replication_stall_timeout | 0  | 1min  | -1   | x
+                    replication_crash_recovery_timeout | 2 | 1min | 0 | x
                     backend_failover_priority0 | 0 | 1000 | -1   | 1001
                     backend_weight0         | 0    | 0.5   | -1   | 1e9
                     peer_tls                | auto | Optional | on | 1

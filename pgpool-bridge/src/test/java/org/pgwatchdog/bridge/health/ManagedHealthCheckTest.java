@@ -23,6 +23,7 @@ class ManagedHealthCheckTest {
 
     private final News news = new News();
     private volatile boolean replicates = true;
+    private volatile boolean progresses = true;
 
     @BeforeAll
     static void start() throws Exception {
@@ -84,28 +85,66 @@ class ManagedHealthCheckTest {
         }
     }
 
-    private HealthCheck started(String timeout) {
-        var evidence =
-                new SlownessEvidence() {
-                    @Override
-                    public void expectQuestion(int backend) {
-                        // The answer is known already.
-                    }
+    @Test
+    void aRecoveringServerFailsOnlyWhenItsProgressEnds() throws Exception {
+        try (PostgresServer recovering = server.standby("recovering")) {
+            recovering.configure("hot_standby = off");
+            var watch =
+                    new BackendWatch(
+                            target(recovering, "10S"),
+                            _ -> true,
+                            news,
+                            Optional.of(new Evidence()),
+                            LOGIN_MAX,
+                            Duration.ZERO);
+            watch.start();
+            try {
+                await().atMost(SOON).until(() -> news.undecided().size() >= 3);
+                assertThat(news.story()).isEmpty();
+                assertThat(watch.isStartingOrStopping()).isTrue();
 
-                    @Override
-                    public boolean isOnlySlow(int backend) {
-                        return replicates;
-                    }
-                };
-        BackendTarget target =
-                Targets.target(
-                        server,
-                        Targets.login("trusting", "", "postgres"),
-                        Targets.times("0.2S", timeout, 1, "0.1S"));
+                progresses = false;
+                await().atMost(SOON).until(() -> news.story().equals("F"));
+            } finally {
+                watch.close();
+            }
+        }
+    }
+
+    private HealthCheck started(String timeout) {
         var check =
-                new HealthCheck(List.of(target), _ -> true, news, Optional.of(evidence), LOGIN_MAX);
+                new HealthCheck(
+                        List.of(target(server, timeout)),
+                        _ -> true,
+                        news,
+                        Optional.of(new Evidence()),
+                        LOGIN_MAX);
         check.start();
         await().atMost(SOON).until(() -> news.story().equals("P"));
         return check;
+    }
+
+    private static BackendTarget target(PostgresServer checked, String timeout) {
+        return Targets.target(
+                checked,
+                Targets.login("trusting", "", "postgres"),
+                Targets.times("0.2S", timeout, 1, "0.1S"));
+    }
+
+    private final class Evidence implements SlownessEvidence {
+        @Override
+        public void expectQuestion(int backend) {
+            // The answer is known already.
+        }
+
+        @Override
+        public boolean isOnlySlow(int backend) {
+            return replicates;
+        }
+
+        @Override
+        public boolean isMakingProgress(int backend) {
+            return progresses;
+        }
     }
 }

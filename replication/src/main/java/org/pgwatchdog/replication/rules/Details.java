@@ -78,6 +78,8 @@ public record Details(
         DELAYED,
         /// The query for this report has timed out, so the server may only be slow.
         QUERY_TIMED_OUT,
+        /// Its node has terminated it during a long crash recovery, so it will not accept connections soon.
+        RECOVERY_ABANDONED,
         /// A flag of a later release.
         UNKNOWN
     }

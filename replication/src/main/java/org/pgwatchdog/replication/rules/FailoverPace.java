@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /// Slows down the failovers of primaries that are still running. If one such failover follows another, the cause is probably
 /// the load or something else that all servers share, and each further failover only ends all sessions again. A primary that
-/// has crashed, or whose host is lost, is not subject to this. Thread-safe.
+/// has exited, or whose host is lost, is not subject to this. Thread-safe.
 public final class FailoverPace {
     /// How long a failover is remembered.
     private static final Duration MEMORY = Duration.ofMinutes(15);
@@ -19,10 +19,24 @@ public final class FailoverPace {
 
     private final Deque<Duration> failovers = new ArrayDeque<>();
 
+    /// Until then, a crash probably has the same cause as the last failover.
+    private Duration relatedUntil = Duration.ZERO;
+
     /// Records the failover of a running primary.
     public synchronized void count(Duration now) {
         forgetOld(now);
         failovers.addLast(now);
+        relatedUntil = now.plus(MEMORY);
+    }
+
+    /// Records that the primary is recovering from a crash, and returns whether the crash follows a recent failover. Each such
+    /// crash extends that period, so a query that keeps crashing every server causes only one failover.
+    public synchronized boolean noteCrash(Duration now) {
+        boolean related = now.compareTo(relatedUntil) < 0;
+        if (related) {
+            relatedUntil = now.plus(MEMORY);
+        }
+        return related;
     }
 
     /// Why a running primary must not be replaced now; empty if it may be.

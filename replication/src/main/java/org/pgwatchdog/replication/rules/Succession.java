@@ -732,6 +732,11 @@ public final class Succession {
     }
 
     private boolean isWorthWaitingFor(Report one, DataLoss loss) {
+        if (one.backend() == wish.lost()
+                && one.has(Flag.RECOVERY_ABANDONED)
+                && loss.isSynchronous()) {
+            return false;
+        }
         boolean crashed = one.is(State.CRASHED_PRIMARY) || one.is(State.CRASHED_STANDBY);
         return loss.bytesOnlyOn(one) > (crashed ? negligible : 0)
                 || (one.timeline() > 0

@@ -17,6 +17,17 @@ class FailoverPaceTest {
     }
 
     @Test
+    void crashesStayRelatedToAFailoverUntilTheyCease() {
+        assertThat(pace.noteCrash(ofSeconds(0))).isFalse();
+        assertThat(pace.noteCrash(ofSeconds(1))).isFalse();
+        pace.count(ofSeconds(2));
+        for (long now = 600; now <= 3600; now += 600) {
+            assertThat(pace.noteCrash(ofSeconds(now))).isTrue();
+        }
+        assertThat(pace.noteCrash(ofSeconds(3600 + 900))).isFalse();
+    }
+
+    @Test
     void thePauseDoublesUpToFourMinutes() {
         long now = 0;
         pace.count(ofSeconds(now));

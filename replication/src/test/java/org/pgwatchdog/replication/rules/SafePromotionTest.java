@@ -177,6 +177,20 @@ final class SafePromotionTest {
     }
 
     @Test
+    void anAbandonedRecoveryIsAwaitedOnlyIfItMayHaveAcknowledgedCommits() {
+        Report crashed = down(0, State.CRASHED_STANDBY, 1, 900);
+        Report abandoned = flagged(Flag.RECOVERY_ABANDONED, crashed);
+        Report first = cutOff(1, 1, 500);
+        Report second = cutOff(2, 1, 400);
+        assertThat(reason(next(abandoned, first, second))).contains("may start again");
+
+        succession = failover(synchronous(ANY, primary(0, 1, 500)), -1, false);
+        assertThat(reason(next(crashed, first, second))).contains("may start again");
+        assertThat(reason(next(abandoned, first, silent(2)))).contains("only on backend 2");
+        assertThat(next(abandoned, first, second)).isEqualTo(new Step.Promote(1));
+    }
+
+    @Test
     void anEmptyDirectoryMayBeTheUnmountedLastPrimary() {
         view = view(-1, 1);
         succession = new Succession(NAMES, new Succession.Wish(-1, -1, false, Reports.NO_REPORT));

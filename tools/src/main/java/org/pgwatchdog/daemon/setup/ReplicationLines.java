@@ -96,6 +96,12 @@ final class ReplicationLines {
                     "30",
                     "a primary that cannot write WAL for this many seconds is replaced");
         }
+        if (conf.value(FailoverLimitSettings.CRASH_RECOVERY_TIMEOUT).isEmpty()) {
+            own.add(
+                    FailoverLimitSettings.CRASH_RECOVERY_TIMEOUT,
+                    "2",
+                    "a standby takes over after this many seconds of crash recovery, if nothing is lost");
+        }
     }
 
     private void newCluster(OwnFile own, List<String> nodes) throws SetupRefusal, IOException {

@@ -482,15 +482,17 @@ class SetupCommandTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', '', 1048576, 30",
-        "'', manage_replication = off, 1048576, 30",
-        "'', manage_replication = on, -1, 0",
-        "manage_replication = on, '', -1, 0",
-        "replication_max_loss = -1, '', -1, 30",
-        "'', replication_stall_timeout = 0, 1048576, 0"
+        "'', '', 1048576, 30, 2",
+        "'', manage_replication = off, 1048576, 30, 2",
+        "'', manage_replication = on, -1, 0, 300",
+        "manage_replication = on, '', -1, 0, 300",
+        "replication_max_loss = -1, '', -1, 30, 2",
+        "'', replication_stall_timeout = 0, 1048576, 0, 2",
+        "'', replication_crash_recovery_timeout = 60, 1048576, 30, 60"
     })
     void failoverLimitsAreAddedOnlyWhenManagedReplicationIsTurnedOn(
-            String poolLine, String ownLine, long maxLoss, long stallSeconds) throws IOException {
+            String poolLine, String ownLine, long maxLoss, long stallSeconds, long recoverySeconds)
+            throws IOException {
         Files.writeString(pool, WATCHDOG + BACKEND + poolLine + "\n");
         write("etc/pgwatchdog/pgwatchdog.conf", ownLine + "\n");
 
@@ -498,6 +500,7 @@ class SetupCommandTest {
 
         assertThat(settings().failoverLimits().maxLossBytes()).isEqualTo(maxLoss);
         assertThat(settings().failoverLimits().stallTimeout()).hasSeconds(stallSeconds);
+        assertThat(settings().crashRecoveryTimeout()).hasSeconds(recoverySeconds);
     }
 
     @Test

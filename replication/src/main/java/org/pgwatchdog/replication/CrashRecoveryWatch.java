@@ -1,0 +1,169 @@
+package org.pgwatchdog.replication;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.pgwatchdog.command.time.PeriodicWatch;
+import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.database.StoredWal;
+import org.pgwatchdog.replication.rules.ClusterView;
+import org.pgwatchdog.replication.rules.Details;
+import org.pgwatchdog.replication.rules.Forecast;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Trouble;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Terminates the primary of this host if its crash recovery exceeds `replication_crash_recovery_timeout` and [CrashFailover] has
+/// no objection. The cluster then replaces it like any primary that has exited.
+///
+/// It has a thread of its own, because the [StandbySupervisor] looks too seldom and can be waiting for the server.
+final class CrashRecoveryWatch implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(CrashRecoveryWatch.class);
+
+    private static final Duration PRIMARY_INTERVAL = Duration.ofMillis(250);
+    private static final Duration STANDBY_INTERVAL = Duration.ofSeconds(2);
+
+    /// The time between two decisions, each of which asks all servers.
+    private static final Duration DECISION_INTERVAL = Duration.ofMillis(500);
+
+    /// How long a decision waits for the reports of the recovering server and of detached backends.
+    private static final Duration GRACE = Duration.ofMillis(100);
+
+    private final Database database;
+    private final LocalServer server;
+    private final Databases databases;
+    private final Cluster cluster;
+    private final Supplier<Duration> timeout;
+    private final int backend;
+    private final CrashRecoveryProgress progress;
+    private final PeriodicWatch watch;
+    private TimeLimit decision = new TimeLimit(Duration.ZERO);
+    private String loggedObjection = "";
+
+    /// @param database a server of this host
+    CrashRecoveryWatch(
+            Database database, Databases databases, Cluster cluster, Supplier<Duration> timeout) {
+        this.database = database;
+        this.server = database.local().orElseThrow();
+        this.databases = databases;
+        this.cluster = cluster;
+        this.timeout = timeout;
+        this.backend = database.member().backend();
+        this.progress = new CrashRecoveryProgress(server);
+        this.watch =
+                new PeriodicWatch(
+                                "crash-recovery-" + backend,
+                                this::check,
+                                () -> progress.wasPrimary() ? PRIMARY_INTERVAL : STANDBY_INTERVAL)
+                        .atEnd(progress::close);
+    }
+
+    void start() {
+        watch.start();
+    }
+
+    private void check() {
+        try {
+            Optional<Duration> elapsed = progress.update();
+            if (elapsed.isEmpty()) {
+                loggedObjection = "";
+                return;
+            }
+            database.lastAnswer().invalidate();
+            boolean repeated = databases.repeatedFailovers().noteCrash();
+            if (elapsed.get().compareTo(timeout.get()) >= 0 && decision.spent()) {
+                decision = new TimeLimit(DECISION_INTERVAL);
+                decide(elapsed.get(), repeated);
+            }
+        } catch (IOException e) {
+            progress.close();
+            LOG.debug("the files of backend {} cannot be read", backend, e);
+        } catch (StepFailure e) {
+            logObjection(e.trouble().cause());
+        }
+    }
+
+    private void decide(Duration elapsed, boolean repeated) throws StepFailure, IOException {
+        ClusterView view = cluster.view();
+        if (view.primary() != backend || server.awaitsRestart()) {
+            return;
+        }
+        long failoverOrders = database.failoverOrders();
+        SortedMap<Integer, Report> reports =
+                databases.lookAtAll(id -> id == backend || !view.isAttached(id), GRACE);
+        if (reports.getOrDefault(backend, Report.unknown(backend)).answers()) {
+            return;
+        }
+        Report primary = beforeCrash();
+        reports.put(backend, primary);
+        Forecast forecast = databases.forecast(reports.values(), false);
+        Report successor = reports.getOrDefault(forecast.successor(), Report.unknown(-1));
+        Optional<String> objection =
+                new CrashFailover(view, forecast, primary, successor, repeated).objection(elapsed);
+        if (objection.isPresent()) {
+            logObjection(objection.get());
+            return;
+        }
+        database.change(() -> {
+            if (database.failoverOrders() == failoverOrders && progress.isRecovering()) {
+                terminate(successor.backend());
+            }
+        });
+    }
+
+    /// The settings and slots of the primary are known only from an earlier answer, to this node or to another one.
+    private Report beforeCrash() throws IOException {
+        StoredWal wal = server.storedWal();
+        var stored =
+                new Report(
+                        backend,
+                        Report.State.PRIMARY,
+                        server.data().control().systemId(),
+                        wal.end(),
+                        Report.Server.UNKNOWN,
+                        Trouble.NONE,
+                        Details.NONE.withHistory(wal.history()));
+        return Stream.of(database.lastAnswer().get(), databases.lastPrimary())
+                .filter(one ->
+                        one.backend() == backend
+                                && one.is(Report.State.PRIMARY)
+                                && one.timeline() == stored.timeline())
+                .map(one -> one.advancedTo(stored))
+                .findFirst()
+                .orElse(stored);
+    }
+
+    /// The step ends first, because the leader keeps a primary whose recovery makes progress.
+    private void terminate(int successor) throws IOException {
+        progress.close();
+        database.abandonRecovery();
+        server.terminate();
+        databases.repeatedFailovers().countEverywhere();
+        cluster.tell(
+                true,
+                "backend "
+                        + backend
+                        + " was terminated, because its crash recovery exceeded replication_crash_recovery_timeout and backend "
+                        + successor
+                        + " can take over");
+    }
+
+    private void logObjection(String objection) {
+        if (!objection.equals(loggedObjection)) {
+            loggedObjection = objection;
+            cluster.tell(
+                    true,
+                    "backend " + backend + " continues its crash recovery, because " + objection);
+        }
+    }
+
+    @Override
+    public void close() {
+        watch.close();
+    }
+}
