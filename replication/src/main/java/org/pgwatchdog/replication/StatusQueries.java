@@ -11,6 +11,8 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.report.LastCheckpoint;
+import org.pgwatchdog.replication.report.Measurements;
 import org.pgwatchdog.replication.rules.Confirmations;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Details.Flag;
@@ -74,6 +76,9 @@ final class StatusQueries {
                   WHERE status = 'streaming' AND received_tli > 0) ELSE left(pg_walfile_name(pg_current_wal_lsn()), 8) END\
                 """),
         CHECKPOINT_TIMELINE("(SELECT timeline_id FROM pg_control_checkpoint())"),
+        /// It is read first, so that it never belongs to a later checkpoint than [#CHECKPOINT].
+        REDO("(SELECT redo_lsn - '0/0' FROM pg_control_checkpoint())"),
+        CHECKPOINT("(SELECT checkpoint_lsn - '0/0' FROM pg_control_checkpoint())"),
         POSITION("position - '0/0'"),
         REPLAYED("coalesce(CASE WHEN standby THEN pg_last_wal_replay_lsn() END, position) - '0/0'"),
         VERSION("current_setting('server_version_num')::int / 10000"),
@@ -284,7 +289,10 @@ final class StatusQueries {
                 List.copyOf(flags),
                 settings,
                 List.of(),
-                logicalSlots(Column.LOGICAL_SLOTS.of(row)));
+                logicalSlots(Column.LOGICAL_SLOTS.of(row)),
+                Measurements.NONE.with(
+                        new LastCheckpoint(
+                                Column.CHECKPOINT.number(row), Column.REDO.number(row))));
     }
 
     /// A standby is often in a restartpoint when it is promoted. That is harmless if its setting has not changed.

@@ -3,6 +3,7 @@ package org.pgwatchdog.replication.report;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.progress.StepProgress;
 
 /// What a node has measured about the work of its own server. Nodes of earlier releases do not send it, so their reports have
@@ -10,8 +11,10 @@ import org.pgwatchdog.command.progress.StepProgress;
 ///
 /// @param steps the long steps that are running, the oldest first
 /// @param replay the state of its WAL replay
-public record Measurements(List<StepProgress> steps, Replay replay) {
-    public static final Measurements NONE = new Measurements(List.of(), Replay.NONE);
+/// @param checkpoint null unless the server answers
+public record Measurements(
+        List<StepProgress> steps, Replay replay, @Nullable LastCheckpoint checkpoint) {
+    public static final Measurements NONE = new Measurements(List.of(), Replay.NONE, null);
 
     public Measurements {
         steps = List.copyOf(Objects.requireNonNullElse(steps, List.of()));
@@ -19,12 +22,17 @@ public record Measurements(List<StepProgress> steps, Replay replay) {
     }
 
     public Measurements with(Replay other) {
-        return new Measurements(steps, other);
+        return new Measurements(steps, other, checkpoint);
+    }
+
+    public Measurements with(LastCheckpoint other) {
+        return new Measurements(steps, replay, other);
     }
 
     /// Adds a step, in place of any other one of its kind.
     public Measurements with(StepProgress step) {
         Stream<StepProgress> others = steps.stream().filter(one -> !one.name().equals(step.name()));
-        return new Measurements(Stream.concat(others, Stream.of(step)).toList(), replay);
+        return new Measurements(
+                Stream.concat(others, Stream.of(step)).toList(), replay, checkpoint);
     }
 }
