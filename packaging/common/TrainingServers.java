@@ -271,6 +271,8 @@ class TrainingServers {
             boolean primary = host == PRIMARY;
             if (query.contains("AS standby OFFSET 0")) {
                 return row(selectList(query).stream().map(this::reportColumn).toArray(String[]::new));
+            } else if (query.contains("current_setting('max_slot_wal_keep_size', true)")) {
+                return row("1073741824", "0", "-1", "8", "", "", "");
             } else if (query.contains("LEFT JOIN pg_stat_replication")) {
                 return rowOfPrimary("00000001", POSITION, synchronousNames(), "f", "100", "backend" + STANDBY, "t", "t",
                         POSITION, POSITION, address(STANDBY), POSITION, POSITION, Long.toString(SYSTEM_ID), STARTED);

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Collectors;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.command.time.TimeLimit;
@@ -49,6 +48,7 @@ final class Database implements AutoCloseable {
     private final ReplicationPlan.Member member;
     private final Optional<LocalServer> local;
     private final Sql sql;
+    private final PhysicalSlots slots;
     private final StatusQueries questions;
     private final StatusCollector examination;
     private final Promoter promoter;
@@ -80,6 +80,7 @@ final class Database implements AutoCloseable {
         this.member = member;
         this.local = local;
         this.sql = new Sql(this::logins, local.isPresent(), this::isShuttingDown);
+        this.slots = new PhysicalSlots(sql);
         this.questions = new StatusQueries(plan, member.backend(), sql, this::managedConninfo);
         this.examination = new StatusCollector(questions, local);
         this.promoter = new Promoter(plan, limits, this, sql, questions);
@@ -176,6 +177,10 @@ final class Database implements AutoCloseable {
             return false; // The data directory is empty. After the copy, the setting is written
             // again.
         }
+    }
+
+    PhysicalSlots slots() {
+        return slots;
     }
 
     FailoverSlots failoverSlots() {
@@ -285,8 +290,8 @@ final class Database implements AutoCloseable {
                                     member.backend(), new UnloggedData(this::sessionIn).describe())
                             .with(report());
                 }
-                case ADMIT -> makeSlots(List.of(plan.member(order.other()).backend()));
-                case DROP_SLOT -> dropSlot(order.slot());
+                case ADMIT -> slots.admit(plan.member(order.other()).backend());
+                case DROP_SLOT -> slots.drop(order.slot());
                 case DEMOTE -> change(this::demote);
                 case CUT_OFF -> change(this::cutOff);
                 case CATCH_UP -> change(() -> receiveFrom(upstream(order.other(), "")));
@@ -495,26 +500,6 @@ final class Database implements AutoCloseable {
         sql.ask("ALTER SYSTEM SET primary_conninfo = " + Sql.literal(upstream.conninfo()), WRITE);
         sql.ask("SELECT pg_reload_conf()");
         return true;
-    }
-
-    void makeSlots(List<Integer> standbys) throws SessionException {
-        String names =
-                standbys.stream()
-                        .map(id -> Sql.literal(Slots.of(id)))
-                        .collect(Collectors.joining(", "));
-        sql.ask(
-                "SELECT pg_create_physical_replication_slot(name, true) FROM unnest(ARRAY["
-                        + names
-                        + "]::name[]) name WHERE name NOT IN (SELECT slot_name FROM pg_replication_slots)",
-                WRITE);
-    }
-
-    private void dropSlot(String name) throws SessionException {
-        sql.ask(
-                "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots"
-                        + " WHERE slot_type = 'physical' AND NOT active AND slot_name = "
-                        + Sql.literal(name),
-                WRITE);
     }
 
     Checkpoints checkpoints() {

@@ -45,6 +45,7 @@ final class Databases implements AutoCloseable {
     private final RepeatedFailovers repeatedFailovers;
     private final RecordStore records;
     private final LongRequests longRequests;
+    private final SlotKeepers slots;
     private final Map<Integer, Seen> seen = new ConcurrentHashMap<>();
 
     /// The highest timeline that each server is known to have used.
@@ -92,6 +93,7 @@ final class Databases implements AutoCloseable {
                                     servers.containsKey(id)
                                             || (!cluster.hasDaemon(id) && cluster.leads())));
         }
+        this.slots = new SlotKeepers(plan, this, cluster);
     }
 
     /// Begins to keep these of them.
@@ -110,6 +112,10 @@ final class Databases implements AutoCloseable {
 
     FailoverLimits limits() {
         return limits;
+    }
+
+    SlotKeepers slots() {
+        return slots;
     }
 
     RecordStore records() {
@@ -447,6 +453,7 @@ final class Databases implements AutoCloseable {
 
     @Override
     public void close() {
+        slots.close();
         synchronousKeepers.values().forEach(SynchronousKeeper::close);
         supervisors.values().forEach(StandbySupervisor::close);
         direct.values().forEach(Database::close);

@@ -112,7 +112,7 @@ final class Promoter {
                 // needs after its rewind.
                 List<Integer> others =
                         plan.backends().stream().filter(id -> id != backend).toList();
-                database.makeSlots(others);
+                database.slots().create(others.stream().map(Slots::of).toList());
                 database.failoverSlots()
                         .waitFor(
                                 before,

@@ -124,12 +124,18 @@ public final class Replication implements AutoCloseable {
         databases.keep(_ -> true);
         databases.keepSynchronousStandbys();
         crashRecoveries.forEach(CrashRecoveryWatch::start);
+        databases.slots().start();
         watch.start();
     }
 
     /// Begins to keep this one database only, for a command without a daemon.
     public void start(int backend) {
         databases.keep(id -> id == backend);
+        databases.slots().tidyAtClose(backend);
+    }
+
+    SlotKeepers slots() {
+        return databases.slots();
     }
 
     /// Whether pgwatchdog has told this server of its own host to become the primary within the last minute.

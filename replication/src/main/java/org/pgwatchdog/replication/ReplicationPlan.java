@@ -11,6 +11,7 @@ import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.slots.SlotPolicy;
 import org.pgwatchdog.session.Credential;
 import org.pgwatchdog.session.PoolPassword;
 
@@ -20,13 +21,16 @@ import org.pgwatchdog.session.PoolPassword;
 /// @param options `replication_options`: more words for `primary_conninfo`
 /// @param slotLimit `replication_slot_limit` in bytes
 /// @param autoCopy `replication_auto_copy`
+/// @param slotPolicy only for the modules of pgwatchdog
+@SuppressWarnings("exports")
 public record ReplicationPlan(
         List<Member> members,
         String user,
         PoolPassword password,
         String options,
         long slotLimit,
-        boolean autoCopy) {
+        boolean autoCopy,
+        SlotPolicy slotPolicy) {
     /// The database in which everything is asked, and in which the user needs its rights.
     static final String DATABASE = "postgres";
 
@@ -41,6 +45,17 @@ public record ReplicationPlan(
 
     public ReplicationPlan {
         members = List.copyOf(members);
+    }
+
+    /// A plan with slots only on the primary, and only for the backends.
+    public ReplicationPlan(
+            List<Member> members,
+            String user,
+            PoolPassword password,
+            String options,
+            long slotLimit,
+            boolean autoCopy) {
+        this(members, user, password, options, slotLimit, autoCopy, SlotPolicy.DEFAULT);
     }
 
     Member member(int backend) throws StepFailure {

@@ -13,7 +13,6 @@ import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Rollback;
-import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
 import org.slf4j.Logger;
@@ -43,7 +42,6 @@ final class StandbySupervisor implements AutoCloseable {
     private final Database database;
     private final Databases databases;
     private final Cluster cluster;
-    private final Slots slots;
     private final int backend;
     private final boolean eligible;
     private final List<Integer> others;
@@ -80,7 +78,6 @@ final class StandbySupervisor implements AutoCloseable {
         this.databases = databases;
         this.cluster = cluster;
         this.responsible = responsible;
-        this.slots = plan.slots();
         this.backend = database.member().backend();
         this.eligible = limits.isEligible(backend);
         this.others = plan.backends().stream().filter(id -> id != backend).toList();
@@ -92,6 +89,7 @@ final class StandbySupervisor implements AutoCloseable {
                                 database.local().isPresent(),
                                 plan.autoCopy()),
                         limits);
+        upkeep.permanentSlotsAre(plan.slotPolicy().permanent());
         this.repairs = new StandbyActions(plan, database, databases, cluster);
         this.backlog = database.local().map(ArchiveBacklog::new);
         this.inherited =
@@ -155,7 +153,10 @@ final class StandbySupervisor implements AutoCloseable {
 
     private Report withWarnings(Report report) {
         return report.with(
-                report.details()
+                databases
+                        .slots()
+                        .withWarnings(report)
+                        .details()
                         .with(backlog.map(ArchiveBacklog::warning).orElse(Trouble.NONE))
                         .with(inherited.map(InheritedWal::warning).orElse(Trouble.NONE))
                         .with(databases.foreignStandbyOf(report))
@@ -220,8 +221,8 @@ final class StandbySupervisor implements AutoCloseable {
         StandbyActions.Basis basis =
                 new StandbyActions.Basis(own, source.report(), source.history(), failoverOrders);
         repairs.keepFailoverSlots(view, basis);
-        if (step == Upkeep.Step.REST && !maintenance) {
-            tidySlots(view, own);
+        if (step == Upkeep.Step.REST && !maintenance && view.inTouch()) {
+            repairs.releaseFormerSlot(own, view.primary());
         } else if (step != Upkeep.Step.REST && !closed) {
             take(step, basis);
         }
@@ -300,30 +301,6 @@ final class StandbySupervisor implements AutoCloseable {
                         primary);
         if (!loss.isNone()) {
             throw new StepFailure(loss);
-        }
-    }
-
-    private void tidySlots(ClusterView view, Report own) {
-        if (!view.inTouch() || !own.answers() || Slots.areStillNeeded(own, view)) {
-            return;
-        }
-        repairs.releaseFormerSlot(own, view.primary());
-        if (own.server().slots().stream().allMatch(Report.Slot::active)) {
-            return;
-        }
-        for (String name : slots.surplus(own, database.freeBytes())) {
-            boolean dropped =
-                    database.carryOut(new Order(Order.Kind.DROP_SLOT, backend, -1, name, false))
-                            .succeeded();
-            if (dropped && own.is(Report.State.PRIMARY)) {
-                cluster.tell(
-                        true,
-                        "dropped the replication slot "
-                                + name
-                                + " on backend "
-                                + backend
-                                + " so that retained WAL does not fill the disk; its standby is missing or too far behind");
-            }
         }
     }
 

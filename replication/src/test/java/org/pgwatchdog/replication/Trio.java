@@ -37,6 +37,7 @@ import org.pgwatchdog.replication.rules.Forecast;
 import org.pgwatchdog.replication.rules.RecordCopy;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.slots.SlotPolicy;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.session.testing.FreePorts;
@@ -76,6 +77,9 @@ final class Trio implements AutoCloseable {
     /// The backends whose hosts have begun to shut down, but have not asked to be taken out of service yet.
     final Set<Integer> shuttingDown = ConcurrentHashMap.newKeySet();
 
+    /// The backends whose hosts have a node even while it is stopped.
+    final Set<Integer> expectedNodes = ConcurrentHashMap.newKeySet();
+
     /// Why the watchdogs would not begin a failover.
     volatile Optional<String> obstacle = Optional.empty();
 
@@ -86,6 +90,7 @@ final class Trio implements AutoCloseable {
     final AtomicInteger poolBehind = new AtomicInteger();
 
     long slotLimit = 1L << 30;
+    SlotPolicy slotPolicy = SlotPolicy.DEFAULT;
     boolean autoCopy;
     FailoverLimits limits = FailoverLimits.NONE;
 
@@ -217,7 +222,8 @@ final class Trio implements AutoCloseable {
                         Optional.empty()),
                 "sslmode=disable",
                 slotLimit,
-                autoCopy);
+                autoCopy,
+                slotPolicy);
     }
 
     void password(String clear) throws IOException {
@@ -521,7 +527,7 @@ final class Trio implements AutoCloseable {
 
         @Override
         public boolean hasDaemon(int backend) {
-            return nodes.containsKey(backend);
+            return nodes.containsKey(backend) || expectedNodes.contains(backend);
         }
 
         @Override

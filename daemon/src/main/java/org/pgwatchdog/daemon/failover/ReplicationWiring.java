@@ -14,6 +14,7 @@ import org.pgwatchdog.database.PrimaryFence;
 import org.pgwatchdog.replication.ReplicationPlan;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.SynchronousMode;
+import org.pgwatchdog.replication.slots.SlotPolicy;
 import org.pgwatchdog.session.PoolPassword;
 
 /// Makes what the module `replication` needs from the settings.
@@ -43,7 +44,11 @@ public final class ReplicationWiring {
                         keyFile),
                 replication.options(),
                 replication.slotLimit(),
-                replication.autoCopy());
+                replication.autoCopy(),
+                new SlotPolicy(
+                        settings.slotLimitPercent(),
+                        settings.slotsOnStandbys(),
+                        settings.permanentSlots()));
     }
 
     /// The operator's limits for automatic failovers.

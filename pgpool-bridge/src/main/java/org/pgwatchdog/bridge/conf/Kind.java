@@ -74,6 +74,21 @@ sealed interface Kind {
         }
     }
 
+    /// An amount of data, or a percentage of a disk. The canonical text of the latter ends in `%`.
+    record DiskSpace() implements Kind {
+        @Override
+        public String valid() {
+            return new Bytes(false).valid() + "; or a share of the disk from '1%' to '100%'";
+        }
+
+        @Override
+        public Optional<String> canonical(String text) {
+            return text.matches(" *([1-9][0-9]?|100) *% *")
+                    ? Optional.of(text.replace(" ", ""))
+                    : new Bytes(false).canonical(text);
+        }
+    }
+
     /// A number with a fraction, at least 0.
     record Real(double max) implements Kind {
         @Override

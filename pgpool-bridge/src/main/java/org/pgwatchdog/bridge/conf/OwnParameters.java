@@ -24,6 +24,7 @@ final class OwnParameters {
                             BridgeSection.OWN,
                             PrimaryOnlySetting.OWN,
                             ReplicationSettings.OWN,
+                            SlotSettings.OWN,
                             SynchronousSetting.OWN,
                             FailoverLimitSettings.OWN,
                             FailoverPriorities.OWN)

@@ -91,7 +91,7 @@ record PoolSection(ConfigValues configValues) {
             case Kind.Whole _ -> configValues.whole(key);
             case Kind.Time _ -> seconds(configValues.time(key));
             case Kind.Choice _ -> choiceCode(configValues.text(key));
-            case Kind.Real _, Kind.Bytes _, Kind.Text _ ->
+            case Kind.Real _, Kind.Bytes _, Kind.DiskSpace _, Kind.Text _ ->
                     throw new IllegalStateException(key + " is not sent as a number");
         };
     }

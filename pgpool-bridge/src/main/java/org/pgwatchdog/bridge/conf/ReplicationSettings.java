@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 /// @param password `replication_password` as written: clear, `TEXT…` or `AES…`; empty = look it up in `pool_passwd`;
 ///     `file:PATH` if it is in the [#passwordFile]
 /// @param options `replication_options`
-/// @param slotLimit `replication_slot_limit` in bytes
+/// @param slotLimit `replication_slot_limit` in bytes; the default if it is a percentage
 /// @param autoCopy `replication_auto_copy`
 public record ReplicationSettings(
         boolean managed,
@@ -50,7 +50,6 @@ public record ReplicationSettings(
                                             && !RESERVED.matcher(words).find(),
                             "libpq connection parameters, such as 'sslmode=verify-full';"
                                     + " no address, user or password"),
-                    Parameter.bytes("replication_slot_limit", 16L << 30),
                     Parameter.flag("replication_auto_copy", false));
 
     static ReplicationSettings of(ConfigValues values) {
@@ -59,7 +58,7 @@ public record ReplicationSettings(
                 values.text("replication_user"),
                 Secret.of(values.text("replication_password")),
                 values.text("replication_options").strip(),
-                Long.parseLong(values.text("replication_slot_limit")),
+                SlotSettings.limitBytes(values),
                 values.flag("replication_auto_copy"));
     }
 

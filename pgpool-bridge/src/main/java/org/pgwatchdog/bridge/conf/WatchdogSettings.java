@@ -61,6 +61,21 @@ public record WatchdogSettings(
         return ReplicationSettings.of(values());
     }
 
+    /// `replication_slot_limit` as a percentage of the WAL disk; zero if it is given in bytes.
+    public int slotLimitPercent() {
+        return SlotSettings.limitPercent(values());
+    }
+
+    /// `replication_slots_on_standbys`.
+    public boolean slotsOnStandbys() {
+        return SlotSettings.onStandbys(values());
+    }
+
+    /// The names in `replication_permanent_slots`.
+    public List<String> permanentSlots() {
+        return SlotSettings.permanent(values());
+    }
+
     /// The limits for the automatic failovers of `manage_replication`.
     public FailoverLimitSettings failoverLimits() {
         return FailoverLimitSettings.of(values());

@@ -147,6 +147,8 @@ class ParametersTest {
                     auto_failback_interval  | 0    | 1min  | -1   | x
                     sr_check_period         | 0    | 10    | -1   | x
                     replication_slot_limit  | 0    | 2GB   | -1   | 1PB
+                    replication_slot_limit  | 1%   | 100 % | 0%   | 101%
+                    replication_permanent_slots | barman | a_1 , b, | pgwatchdog_1 | Off-site
                     replication_max_loss    | -1   | 1MB   | -2   | -1kB
                     replication_stall_timeout | 0  | 1min  | -1   | x
                     replication_crash_recovery_timeout | 2 | 1min | 0 | x

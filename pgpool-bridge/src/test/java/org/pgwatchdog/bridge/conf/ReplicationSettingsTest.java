@@ -46,6 +46,20 @@ class ReplicationSettingsTest {
                 .isFalse();
     }
 
+    @Test
+    void slotSettingsAreRead() throws IOException {
+        WatchdogSettings settings =
+                ConfFiles.loaded(
+                        directory,
+                        ON
+                                + "replication_slot_limit = '25%'\nreplication_permanent_slots = ' a, b ,a,'\n");
+
+        assertThat(settings.slotLimitPercent()).isEqualTo(25);
+        assertThat(settings.replication().slotLimit()).isEqualTo(16L << 30);
+        assertThat(settings.permanentSlots()).containsExactly("a", "b");
+        assertThat(settings.slotsOnStandbys()).isFalse();
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -205,6 +205,9 @@ public final class Rehearsal {
             }
             primary.filter(_ -> one.is(State.STANDBY))
                     .ifPresent(it -> troubles.addAll(differences(one, it)));
+            primary.map(it -> Slots.notCopied(one, it))
+                    .filter(it -> !it.isNone())
+                    .ifPresent(troubles::add);
             troubles.forEach(it -> warnings.add(new Forecast.Warning(one.backend(), it)));
         }
         primary.ifPresent(it -> warnings.addAll(LogicalSlots.risks(it, reports)));

@@ -6,7 +6,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.pgwatchdog.replication.rules.Report.State;
 
-/// The replication slots that pgwatchdog keeps: on the primary one for each other backend, on a standby none.
+/// The replication slots of the backends: the primary has one for each other backend. The package `slots` adds the rules for
+/// repairs, for permanent slots, and for copies on standbys.
 ///
 /// @param backends the numbers of all backends
 /// @param limit `replication_slot_limit`: how many bytes of WAL a slot may retain for a disconnected standby
@@ -29,7 +30,7 @@ public record Slots(Set<Integer> backends, long limit) {
         return OURS.matcher(name).matches();
     }
 
-    /// The slots to drop on this server. A standby that comes back gets a new one.
+    /// The slots to drop on this server, unless a repair needs them or they are copies. A standby that comes back gets a new one.
     ///
     /// @param freeBytes the free space on the disk of `pg_wal`
     public List<String> surplus(Report own, long freeBytes) {
@@ -57,9 +58,33 @@ public record Slots(Set<Integer> backends, long limit) {
                 && (view.primary() < 0 || view.primary() == own.backend());
     }
 
+    /// The warning about a standby that lacks a permanent slot of the primary, for example because its node has other settings.
+    static Trouble notCopied(Report standby, Report primary) {
+        if (!standby.streamsFrom(primary.backend())
+                || primary.details().warning(Trouble.Code.UNMANAGED_SLOT).isPresent()) {
+            return Trouble.NONE;
+        }
+        List<String> copies = standby.server().slots().stream().map(Report.Slot::name).toList();
+        return primary.server().slots().stream()
+                .map(Report.Slot::name)
+                .filter(name -> !isOurs(name) && !copies.contains(name))
+                .findFirst()
+                .map(name ->
+                        new Trouble(
+                                Trouble.Code.SLOT_AT_RISK,
+                                "this standby has no copy of the physical replication slot " + name,
+                                "check replication_permanent_slots and max_replication_slots on its host"))
+                .orElse(Trouble.NONE);
+    }
+
     /// Reports an inactive slot that pgwatchdog did not create and that fills the disk.
     public static Trouble unused(Report own) {
+        return unused(own, List.of());
+    }
+
+    static Trouble unused(Report own, List<String> permanent) {
         return own.server().slots().stream()
+                .filter(slot -> !permanent.contains(slot.name()))
                 .filter(slot ->
                         !isOurs(slot.name()) && !slot.active() && slot.keptBytes() > NOTICED_BYTES)
                 .findFirst()

@@ -54,7 +54,9 @@ public record Trouble(Code code, String cause, String remedy) {
         SET_BACK,
         HAS_LOST_COMMITS,
         FOREIGN_STANDBY,
-        REPEATED_FAILOVERS
+        REPEATED_FAILOVERS,
+        UNMANAGED_SLOT,
+        SLOT_AT_RISK
     }
 
     /// A trouble that only a new copy of the primary ends.

@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication.rules;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.rules.Details.Flag;
@@ -54,6 +55,7 @@ public final class Upkeep {
     private Duration now = Duration.ZERO;
     private boolean maintenance;
     private ClusterRecord record = ClusterRecord.NONE;
+    private List<String> permanentSlots = List.of();
     private int primary = -1;
 
     /// Whether a step that may have stopped the server has finished since the last report.
@@ -139,6 +141,11 @@ public final class Upkeep {
     /// to [#next].
     public void compareWith(ClusterRecord earlier) {
         record = earlier;
+    }
+
+    /// Sets `replication_permanent_slots`, which are not reported as unused.
+    public void permanentSlotsAre(List<String> names) {
+        permanentSlots = List.copyOf(names);
     }
 
     /// Sets whether the node is in maintenance mode.
@@ -484,7 +491,7 @@ public final class Upkeep {
                         refusal,
                         progress.trouble(),
                         Rollback.ofPrimary(record, own, maintenance),
-                        Slots.unused(own));
+                        Slots.unused(own, permanentSlots));
         return step;
     }
 
@@ -492,7 +499,7 @@ public final class Upkeep {
     private Step alone(ClusterView view, Report own) {
         if (standby.streams() && !needsPrimary(view, own)) {
             retries.reset();
-            trouble = firstOf(replayTrouble(own), Slots.unused(own));
+            trouble = firstOf(replayTrouble(own), Slots.unused(own, permanentSlots));
         }
         return Step.REST;
     }

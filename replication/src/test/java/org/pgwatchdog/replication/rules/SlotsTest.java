@@ -40,6 +40,21 @@ final class SlotsTest {
     }
 
     @Test
+    void permanentSlotIsNotUnusedButEachStandbyMustHaveIt() {
+        List<Report.Slot> slots = List.of(new Report.Slot("barman", false, 2L << 30, false));
+        Report primary = Reports.with(Reports.primary(0, 1, 900), "", slots);
+        Report standby =
+                Reports.cutOff(1, 1, 900)
+                        .with(new Report.Receiver(0, Report.Activity.STREAMING, "", true));
+
+        assertThat(Slots.unused(primary).code()).isEqualTo(Trouble.Code.UNUSED_SLOT);
+        assertThat(Slots.unused(primary, List.of("barman"))).isEqualTo(Trouble.NONE);
+        assertThat(Slots.notCopied(standby, primary).cause()).endsWith("slot barman");
+        assertThat(Slots.notCopied(Reports.with(standby, "", slots), primary))
+                .isEqualTo(Trouble.NONE);
+    }
+
+    @Test
     void formerPrimaryKeepsItsSlotsUntilAnotherServerIsThePrimary() {
         Report standby = Reports.cutOff(0, 1, 900);
         Report formerPrimary = Reports.flagged(Details.Flag.ISOLATED, standby);

@@ -15,6 +15,8 @@ import org.pgwatchdog.core.model.BackendStatuses;
 /// host of each node.
 final class ReplicationLines {
     private static final String PRIMARY_ONLY = "bridge_primary_only";
+    private static final String SLOTS_ON_STANDBYS = "replication_slots_on_standbys";
+    private static final String SLOT_LIMIT = "replication_slot_limit";
 
     private final Configuration conf;
     private final Host host;
@@ -128,6 +130,7 @@ final class ReplicationLines {
         if (conf.text("connect_timeout").isEmpty()) {
             forPool.put("connect_timeout", "3000");
         }
+        slots(own);
         clients.choose(found.getFirst());
         synchronous(own, nodes);
         if (conf.text("bridge_mode").isEmpty()) {
@@ -141,6 +144,21 @@ final class ReplicationLines {
                     "long enough for a restart of PostgreSQL, but a server that hangs is replaced");
             own.add("health_check_max_retries", "2", "");
             primaryOnly(own);
+        }
+    }
+
+    private void slots(OwnFile own) {
+        if (conf.value(SLOTS_ON_STANDBYS).isEmpty()) {
+            own.add(
+                    SLOTS_ON_STANDBYS,
+                    "on",
+                    "a new primary has the WAL that an absent server needs");
+        }
+        if (conf.value(SLOT_LIMIT).isEmpty()) {
+            own.add(
+                    SLOT_LIMIT,
+                    "25%",
+                    "this share of the WAL disk is available for an absent server");
         }
     }
 

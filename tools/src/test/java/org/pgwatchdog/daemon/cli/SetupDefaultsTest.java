@@ -56,6 +56,7 @@ class SetupDefaultsTest {
         assertThat(own)
                 .content()
                 .contains("replication_synchronous = on", "bridge_pcp_listen = 'localhost:9897'")
+                .contains("replication_slots_on_standbys = on", "replication_slot_limit = '25%'")
                 .containsPattern("bridge_primary_only = '?on");
         assertThat(pool)
                 .content()
@@ -229,7 +230,10 @@ class SetupDefaultsTest {
 
         setup(0, THREE, "--manage-replication");
 
-        assertThat(own).content().doesNotContain("replication_synchronous", "bridge_primary_only");
+        assertThat(own)
+                .content()
+                .doesNotContain(
+                        "replication_synchronous", "bridge_primary_only", "replication_slot");
         assertThat(root.resolve(POOL_RESTART)).doesNotExist();
         assertThat(pool).content().doesNotContain("ssl", "load_balance_mode", "connection_cache");
         assertThat(rules).hasContent(PACKAGED_RULES);
