@@ -5,10 +5,10 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.pgwatchdog.command.files.DurableFiles;
 
@@ -21,19 +21,13 @@ public record ArchiveStatus(DataDirectory data) {
     private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
     private static final Pattern HISTORY = Pattern.compile("[0-9A-F]{8}\\.history");
 
-    /// A file that waits for the archiver.
-    ///
-    /// @param end the LSN that its timeline must reach for the file to be part of a history: the end of a segment, or the
-    ///     first byte after the switch point for a history file
-    private record Ready(String name, WalPosition end) {}
+    /// A list has at most this many names, which is 160 GB of WAL. Further waiting files appear when these are archived.
+    private static final int LISTED_MAX = 10_000;
 
     /// The waiting files that belong to the ancestors of a timeline, the oldest first.
     public List<String> readyBefore(long timeline) throws IOException {
         List<WalPosition> ancestors = TimelineHistory.read(data, timeline);
-        return ready().stream()
-                .filter(file -> ancestors.stream().anyMatch(end -> includes(end, file.end())))
-                .map(Ready::name)
-                .toList();
+        return ready(file -> ancestors.stream().anyMatch(end -> includes(end, file)));
     }
 
     private static boolean includes(WalPosition end, WalPosition position) {
@@ -43,25 +37,26 @@ public record ArchiveStatus(DataDirectory data) {
     /// The complete segments in `pg_wal` that belong to the parent of a timeline, the newest first, whatever their status is.
     public List<String> segmentsOfParent(long timeline) throws IOException {
         List<WalPosition> ancestors = TimelineHistory.read(data, timeline);
-        List<String> found = new ArrayList<>();
-        for (Path entry : Disk.list(data.path().resolve("pg_wal"))) {
-            String name = Disk.name(entry);
-            if (!ancestors.isEmpty()
-                    && SEGMENT.matcher(name).matches()
-                    && end(name).filter(end -> includes(ancestors.getLast(), end)).isPresent()) {
-                found.add(name);
-            }
-        }
-        found.sort(Comparator.reverseOrder());
-        return found;
+        DirectoryStream.Filter<Path> ofParent =
+                entry ->
+                        !ancestors.isEmpty()
+                                && SegmentNames.isSegment(entry)
+                                && end(Disk.name(entry))
+                                        .filter(end -> includes(ancestors.getLast(), end))
+                                        .isPresent();
+        return Disk.first(
+                        data.path().resolve("pg_wal"),
+                        LISTED_MAX,
+                        Comparator.reverseOrder(),
+                        ofParent)
+                .stream()
+                .map(Disk::name)
+                .toList();
     }
 
     /// The waiting files that end at or before an LSN, the oldest first.
     public List<String> readyUpTo(long lsn) throws IOException {
-        return ready().stream()
-                .filter(file -> file.end().offset() <= lsn)
-                .map(Ready::name)
-                .toList();
+        return ready(end -> end.offset() <= lsn);
     }
 
     /// Whether the WAL file is still in `pg_wal`.
@@ -88,19 +83,24 @@ public record ArchiveStatus(DataDirectory data) {
         }
     }
 
-    private List<Ready> ready() throws IOException {
-        List<Ready> found = new ArrayList<>();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory(), "*" + READY)) {
-            for (Path entry : entries) {
-                String name = String.valueOf(entry.getFileName()).replace(READY, "");
-                end(name).ifPresent(end -> found.add(new Ready(name, end)));
-            }
-        }
+    private List<String> ready(Predicate<WalPosition> hasWantedEnd) throws IOException {
+        DirectoryStream.Filter<Path> wanted =
+                entry ->
+                        Disk.name(entry).endsWith(READY)
+                                && end(walName(entry)).filter(hasWantedEnd).isPresent();
         // The name of a history file sorts before the segments of its timeline.
-        found.sort(Comparator.comparing(Ready::name));
-        return found;
+        return Disk.first(directory(), LISTED_MAX, Comparator.naturalOrder(), wanted).stream()
+                .map(ArchiveStatus::walName)
+                .toList();
     }
 
+    private static String walName(Path statusFile) {
+        return Disk.name(statusFile).replace(READY, "");
+    }
+
+    /// The LSN that its timeline must reach for a file to be part of a history: the end of a segment, or the first byte after the
+    /// switch point for a history file.
+    ///
     /// @return empty for other kinds of files, and for a status file without its WAL file
     private Optional<WalPosition> end(String name) throws IOException {
         boolean isHistory = HISTORY.matcher(name).matches();

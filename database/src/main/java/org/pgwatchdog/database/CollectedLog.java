@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,13 +46,14 @@ record CollectedLog(DataDirectory data) {
                     .filter(text -> !text.equals(message));
         }
         try {
-            for (Path file : Disk.list(directory)) {
-                boolean recent =
-                        Files.isRegularFile(file)
-                                && Files.getLastModifiedTime(file)
-                                        .toInstant()
-                                        .isAfter(begun.minus(CLOCK_TOLERANCE));
-                Optional<String> error = recent ? lastErrorIn(tail(file)) : Optional.empty();
+            DirectoryStream.Filter<Path> recent =
+                    file ->
+                            Files.isRegularFile(file)
+                                    && Files.getLastModifiedTime(file)
+                                            .toInstant()
+                                            .isAfter(begun.minus(CLOCK_TOLERANCE));
+            for (Path file : Disk.list(directory, recent)) {
+                Optional<String> error = lastErrorIn(tail(file));
                 if (error.isPresent()) {
                     return error;
                 }

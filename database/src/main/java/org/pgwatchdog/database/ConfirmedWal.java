@@ -3,7 +3,7 @@ package org.pgwatchdog.database;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.Optional;
 
 /// A standby goes on confirming commits while its replacement is being copied. The replacement must have that WAL, too,
 /// because the primary may fail before it has sent the WAL again.
@@ -22,16 +22,25 @@ final class ConfirmedWal {
             return;
         }
         Path wal = backup.path().resolve("pg_wal");
-        List<WalFiles.Segment> segments = received.segments(timeline);
-        for (int common = 0; common < segments.size(); common++) {
-            Path file = segments.get(common).file();
-            Path counterpart = wal.resolve(Disk.name(file));
-            if (Files.exists(counterpart) && Files.mismatch(file, counterpart) < 0) {
-                for (WalFiles.Segment later : segments.subList(0, common)) {
-                    Disk.copy(later.file(), wal.resolve(Disk.name(later.file())));
-                }
-                return;
-            }
+        Optional<WalFiles.Segment> common =
+                received.newest(
+                        timeline,
+                        file -> {
+                            Path counterpart = wal.resolve(Disk.name(file));
+                            return Files.exists(counterpart)
+                                    && Files.mismatch(file, counterpart) < 0;
+                        });
+        if (common.isPresent()) {
+            Disk.forEach(
+                    standby.path().resolve("pg_wal"),
+                    file -> {
+                        if (SegmentNames.isSegment(file)
+                                && SegmentNames.timeline(Disk.name(file)) == timeline
+                                && file.compareTo(common.get().file()) > 0
+                                && WalFiles.segment(file).isPresent()) {
+                            Disk.copy(file, wal.resolve(Disk.name(file)));
+                        }
+                    });
         }
     }
 }

@@ -183,12 +183,14 @@ public final class LocalServer {
         return overrides.isolates();
     }
 
-    /// How far its WAL goes, by its files. Blocks for a few seconds at most.
+    /// How far its WAL goes, by its files. Blocks while the search makes progress.
     public StoredWal storedWal() throws IOException {
+        WalFiles files = new WalFiles(data);
         return Timeouts.files(
                 name + "-wal",
                 QUESTION_MAX,
-                () -> StoredWal.read(data, ControlData.of(data).position()));
+                files.filesRead()::get,
+                () -> StoredWal.read(files, ControlData.of(data).position()));
     }
 
     /// The values that `max_connections` and similar parameters must at least have for it to replay its WAL.

@@ -19,8 +19,13 @@ public record StoredWal(WalPosition end, List<WalPosition> history, boolean ofPr
     ///
     /// @param recorded the position in `pg_control`
     static StoredWal read(DataDirectory data, WalPosition recorded) throws IOException {
+        return read(new WalFiles(data), recorded);
+    }
+
+    static StoredWal read(WalFiles files, WalPosition recorded) throws IOException {
+        DataDirectory data = files.data();
         boolean ofPrimary = StandbyStart.wasPrimary(data);
-        WalFiles files = new WalFiles(data);
+
         for (long timeline : files.timelinesWithHistory()) {
             if (ofPrimary || timeline <= recorded.timeline()) {
                 break;

@@ -20,6 +20,21 @@ public final class Timeline {
 
     /// The newest timeline that the server knows; 0 if its log cannot be read.
     public static int newest(Path dataDirectory) {
+        DataDirectory data = new DataDirectory(dataDirectory);
+        WalFiles files = new WalFiles(data);
+        try {
+            // A server that is neither a standby nor a primary is in that moment of a promotion.
+            if (files.isLarge() && (data.isStillStandby() || data.control().isOfPrimary())) {
+                long recorded = data.control().checkpoint().timeline();
+                return files.timelinesWithHistory().stream().reduce(recorded, Math::max).intValue();
+            }
+        } catch (IOException _) {
+            // The listing needs no pg_control.
+        }
+        return newestInListing(dataDirectory);
+    }
+
+    private static int newestInListing(Path dataDirectory) {
         int newest = 1;
         try (DirectoryStream<Path> files =
                 Files.newDirectoryStream(dataDirectory.resolve("pg_wal"), "0*")) {

@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.Waits;
 
@@ -20,11 +21,14 @@ final class Timeouts {
 
     /// Does something with files in a thread of its own, which stays behind if the disk does not answer.
     static <T> T files(Duration limit, Callable<T> work) throws IOException {
-        return files(NAME, limit, work);
+        return files(NAME, limit, () -> 0, work);
     }
 
     /// The same for work that is repeated while the disk hangs. With its own name it does not use up the limit of other work.
-    static <T> T files(String name, Duration limit, Callable<T> work) throws IOException {
+    ///
+    /// @param progress begins at zero; the limit is renewed if it has changed
+    static <T> T files(String name, Duration limit, LongSupplier progress, Callable<T> work)
+            throws IOException {
         FutureTask<T> task = new FutureTask<>(work);
         Task<Boolean> running =
                 Task.start(
@@ -33,8 +37,13 @@ final class Timeouts {
                             task.run();
                             return true;
                         });
-        Optional<T> result =
-                running.await(limit).isPresent() ? answer(task, Duration.ZERO) : Optional.empty();
+        boolean done = running.await(limit).isPresent();
+        long seen = 0;
+        while (!done && progress.getAsLong() != seen && !Thread.currentThread().isInterrupted()) {
+            seen = progress.getAsLong();
+            done = running.await(limit).isPresent();
+        }
+        Optional<T> result = done ? answer(task, Duration.ZERO) : Optional.empty();
         if (result.isEmpty()) {
             throw new IOException(
                     Thread.currentThread().isInterrupted()

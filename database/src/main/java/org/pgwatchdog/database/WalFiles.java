@@ -14,12 +14,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 
 /// Finds the end of the WAL in `pg_wal` without a running server. Reads a few pages only, because a failover waits for it.
 ///
 /// Each page begins with its own LSN, which distinguishes it from a page of a recycled or preallocated segment. The layout
 /// of page and record headers is the same from PostgreSQL 9.5 to 18. Checksums of records are not verified.
-record WalFiles(DataDirectory data) {
+///
+/// @param filesRead shows the progress of a search to another thread
+record WalFiles(DataDirectory data, AtomicLong filesRead) {
+    /// A larger `pg_wal` is not listed if trying single names gives the answer.
+    private static final int LISTED_MAX = 512;
+
+    /// That search for history files ends after this many unused numbers, which is more than a [TimelineReservation] skips.
+    private static final int TIMELINE_GAP_MAX = 128;
+
+    /// A search among all segments sorts this many names at a time.
+    private static final int BATCH = 4096;
+
+    private static final Pattern HISTORY = Pattern.compile("[0-9A-F]{8}\\.history");
+
     private static final int PAGE_ADDRESS = 8;
     private static final int REMAINING_LENGTH = 16;
     private static final int SEGMENT_SIZE = 32;
@@ -36,13 +50,31 @@ record WalFiles(DataDirectory data) {
     /// @param start the LSN of its first byte
     record Segment(Path file, long start, int size, int pageSize) {}
 
-    /// The segments of one timeline, the newest first. Recycled and preallocated files are left out.
-    List<Segment> segments(long timeline) throws IOException {
-        List<Segment> found = new ArrayList<>();
-        for (Path file : files(timeline)) {
-            segment(file).ifPresent(found::add);
+    WalFiles(DataDirectory data) {
+        this(data, new AtomicLong());
+    }
+
+    boolean isLarge() throws IOException {
+        AtomicLong count = new AtomicLong();
+        return !Disk.allMatch(directory(), _ -> count.incrementAndGet() <= LISTED_MAX);
+    }
+
+    /// The newest segment of a timeline that matches. Recycled and preallocated files are left out.
+    Optional<Segment> newest(long timeline, DirectoryStream.Filter<Path> filter)
+            throws IOException {
+        List<Path> files =
+                filesBefore(timeline, directory().resolve("%08X".formatted(timeline + 1)));
+        while (!files.isEmpty()) {
+            for (Path file : files) {
+                filesRead.incrementAndGet();
+                Optional<Segment> segment = segment(file);
+                if (segment.isPresent() && filter.accept(file)) {
+                    return segment;
+                }
+            }
+            files = files.size() < BATCH ? List.of() : filesBefore(timeline, files.getLast());
         }
-        return found;
+        return Optional.empty();
     }
 
     /// An upper bound for the end of the last complete record on this timeline. It is exact unless that record is damaged
@@ -50,37 +82,73 @@ record WalFiles(DataDirectory data) {
     ///
     /// @return empty if there is no segment of this timeline
     OptionalLong end(long timeline) throws IOException {
-        for (Path file : files(timeline)) {
-            Optional<Segment> segment = segment(file);
-            if (segment.isPresent()) {
-                return OptionalLong.of(end(segment.get()));
-            }
+        Optional<Segment> last = isLarge() ? lastOfPrimary(timeline) : Optional.empty();
+        if (last.isEmpty()) {
+            last = newest(timeline, _ -> true);
         }
-        return OptionalLong.empty();
+        return last.isPresent() ? OptionalLong.of(end(last.get())) : OptionalLong.empty();
     }
 
-    /// The timelines that have a history file, the highest number first.
-    List<Long> timelinesWithHistory() throws IOException {
-        List<Long> timelines = new ArrayList<>();
-        String names = "[0-9A-F]".repeat(8) + ".history";
-        try (DirectoryStream<Path> found =
-                Files.newDirectoryStream(data.path().resolve("pg_wal"), names)) {
-            found.forEach(file ->
-                    timelines.add(Long.parseLong(String.valueOf(file.getFileName()), 0, 8, 16)));
+    /// The WAL of a primary has no gap after its last checkpoint, so a bisection finds its end.
+    ///
+    /// @return empty if the server was not a primary on this timeline
+    private Optional<Segment> lastOfPrimary(long timeline) {
+        try {
+            ControlFile control = data.control();
+            if (!control.isOfPrimary() || control.checkpoint().timeline() != timeline) {
+                return Optional.empty();
+            }
+            SegmentNames names = names();
+            long number = control.checkpoint().offset() / names.size();
+            Optional<Segment> last = segment(directory().resolve(names.name(timeline, number)));
+            for (long distance = 1L << 32; distance > 0 && last.isPresent(); distance /= 2) {
+                Optional<Segment> later =
+                        segment(directory().resolve(names.name(timeline, number + distance)));
+                if (later.isPresent()) {
+                    last = later;
+                    number += distance;
+                }
+            }
+            return last;
+        } catch (IOException _) {
+            return Optional.empty(); // A damaged data directory is listed instead.
         }
-        timelines.sort(Comparator.reverseOrder());
+    }
+
+    /// The timelines that have a history file, the highest number first. Those long before that of `pg_control` may be missing.
+    List<Long> timelinesWithHistory() throws IOException {
+        if (!isLarge()) {
+            return Disk.list(directory(), file -> HISTORY.matcher(Disk.name(file)).matches())
+                    .reversed()
+                    .stream()
+                    .map(file -> SegmentNames.timeline(Disk.name(file)))
+                    .toList();
+        }
+        List<Long> timelines = new ArrayList<>();
+        long highest = data.control().checkpoint().timeline();
+        for (long next = Math.max(1, highest - TIMELINE_GAP_MAX);
+                next <= highest + TIMELINE_GAP_MAX;
+                next++) {
+            if (Files.exists(data.path().resolve(TimelineHistory.file(next)))) {
+                timelines.addFirst(next);
+                highest = Math.max(highest, next);
+            }
+        }
         return timelines;
     }
 
-    private List<Path> files(long timeline) throws IOException {
-        List<Path> files = new ArrayList<>();
-        String names = "%08X".formatted(timeline) + "[0-9A-F]".repeat(16);
-        try (DirectoryStream<Path> found =
-                Files.newDirectoryStream(data.path().resolve("pg_wal"), names)) {
-            found.forEach(files::add);
-        }
-        files.sort(Comparator.reverseOrder());
-        return files;
+    private List<Path> filesBefore(long timeline, Path bound) throws IOException {
+        String prefix = "%08X".formatted(timeline);
+        return Disk.first(
+                directory(),
+                BATCH,
+                Comparator.reverseOrder(),
+                file -> {
+                    filesRead.incrementAndGet();
+                    return file.compareTo(bound) < 0
+                            && Disk.name(file).startsWith(prefix)
+                            && SegmentNames.isSegment(file);
+                });
     }
 
     /// The names for this server's size of segments.

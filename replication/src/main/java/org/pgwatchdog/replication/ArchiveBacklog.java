@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.Task;
@@ -58,6 +59,9 @@ final class ArchiveBacklog implements AutoCloseable {
 
     private volatile long lastTimeline;
 
+    /// No file of this timeline's ancestors waits, and none can be added, so the directory is not read again.
+    private volatile long completeTimeline;
+
     ArchiveBacklog(LocalServer server) {
         this(server, COMMAND_MAX, PAUSE);
     }
@@ -110,6 +114,7 @@ final class ArchiveBacklog implements AutoCloseable {
             failure = String.valueOf(e.getMessage());
         }
         drained = true;
+        completeTimeline = 0;
         nextPass = new TimeLimit(Duration.ZERO);
         return warning();
     }
@@ -163,7 +168,11 @@ final class ArchiveBacklog implements AutoCloseable {
                 removed.clear();
             }
             archive.rememberEnvironment();
-            archiveAll(status.readyBefore(timeline), new TimeLimit(Duration.ofDays(1)));
+            if (timeline != completeTimeline) {
+                List<String> files = status.readyBefore(timeline);
+                archiveAll(files, new TimeLimit(Duration.ofDays(1)));
+                completeTimeline = files.isEmpty() ? timeline : 0;
+            }
         } catch (IOException e) {
             LOG.debug("cannot archive the WAL files of a former primary", e);
             failure = String.valueOf(e.getMessage());
@@ -199,7 +208,7 @@ final class ArchiveBacklog implements AutoCloseable {
         if (waiting.isEmpty()) {
             failure = "";
         }
-        waiting.retainAll(files);
+        waiting.retainAll(Set.copyOf(files));
         waiting.addAll(files);
         if (files.isEmpty()) {
             return;
