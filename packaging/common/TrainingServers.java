@@ -284,8 +284,8 @@ class TrainingServers {
                 return row(LSN, "000000010000000000000003");
             } else if (query.contains("SELECT pg_last_wal_replay_lsn(), ")) {
                 return row(LSN, LSN);
-            } else if (query.contains("min(right(name, 16))")) {
-                return row("0000000000000001", "16777216");
+            } else if (query.contains("FROM bisection")) {
+                return row("16777216");
             } else if (query.contains("SELECT reset_val, source")) {
                 return row("on", "f", "on");
             } else if (WITHOUT_ROWS.stream().anyMatch(query::contains)) {

@@ -31,8 +31,9 @@ final class ConfigurationCheck {
               CASE WHEN current_setting('archive_mode') <> 'off' AND NOT pg_is_in_recovery() THEN
                 (SELECT count(*) > 0 AND (min(modification) < now() - interval '1 min' OR
                     (SELECT last_failed_time > coalesce(last_archived_time, '-infinity') FROM pg_stat_archiver))
-                  FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready') END\
-            """;
+                  FROM %s) END\
+            """
+                    .formatted(WalDirectory.READY_FILES);
 
     private final Sql sql;
     private volatile @Nullable Result last;

@@ -50,8 +50,6 @@ final class StatusQueries {
             """
                     .formatted(CHECKPOINTER_IS_BUSY);
 
-    private static final String SEGMENTS = "FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'";
-
     /// The parameters that should be equal on all servers.
     static final List<String> SETTINGS =
             Stream.concat(
@@ -157,9 +155,9 @@ final class StatusQueries {
                               FROM (SELECT pg_is_in_recovery() AS standby OFFSET 0) role OFFSET 0) server\
                             """);
 
-    private static final String OLDEST =
-            "SELECT min(right(name, 16)), (SELECT setting FROM pg_settings WHERE name = 'wal_segment_size') "
-                    + SEGMENTS;
+    private static final String RECORDED =
+            "SELECT timeline_id, checkpoint_lsn - '0/0', min_recovery_end_timeline, min_recovery_end_lsn - '0/0'"
+                    + " FROM pg_control_checkpoint(), pg_control_recovery()";
 
     /// A reply stays small; a standby that is more timelines behind is rewound.
     private static final int TIMELINES_MAX = 256;
@@ -235,21 +233,10 @@ final class StatusQueries {
             long current = hex(Column.TIMELINE.of(row));
             return Column.STANDBY.isTrue(row) ? timelines.at(lsn, current) : current;
         }
-        List<String> found = sql.ask(candidates(lsn - 1)).getFirst();
+        List<String> found = sql.ask(RECORDED).getFirst();
         WalPosition recorded = Collections.max(List.of(position(found, 0), position(found, 2)));
         return timelines.ofIdleStandby(
-                lsn, words(found.get(4)).map(StatusQueries::hex).toList(), recorded);
-    }
-
-    /// Asks for the positions in `pg_control`, and for the timelines that have a segment with the byte at this LSN.
-    private static String candidates(long lsn) {
-        return """
-        SELECT timeline_id, checkpoint_lsn - '0/0', min_recovery_end_timeline, min_recovery_end_lsn - '0/0',
-          (SELECT string_agg(left(name, 8), ',' ORDER BY name DESC) %s AND right(name, 16) =
-            '%08X' || upper(lpad(to_hex(%s / pg_size_bytes(current_setting('wal_segment_size'))), 8, '0')))
-        FROM pg_control_checkpoint(), pg_control_recovery()\
-        """
-                .formatted(SEGMENTS, lsn >>> 32, lsn & 0xFFFFFFFFL);
+                lsn, new WalDirectory(sql).timelinesAfter(recorded.timeline(), lsn - 1), recorded);
     }
 
     private static WalPosition position(List<String> row, int column) {
@@ -379,11 +366,7 @@ final class StatusQueries {
     /// The log of a primary on this timeline.
     WalHistory history(long timeline) throws SessionException {
         List<WalPosition> ends = timelines.history(timeline);
-        List<String> oldest = sql.ask(OLDEST).getFirst();
-        // The name of a file: its number within four gigabytes, after the number of those.
-        long offset =
-                (hex(oldest.get(0).substring(0, 8)) << 32)
-                        + hex(oldest.get(0).substring(8)) * Long.parseLong(oldest.get(1));
+        long offset = new WalDirectory(sql).oldest(timeline, ends);
         return new WalHistory(
                 ends.subList(Math.max(0, ends.size() - TIMELINES_MAX), ends.size()), offset);
     }

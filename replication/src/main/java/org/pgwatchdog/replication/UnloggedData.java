@@ -15,6 +15,9 @@ record UnloggedData(Function<String, Sql> sessions) {
     /// After this time, the remaining databases are reported without the names of their tables.
     private static final Duration NAMES_MAX = Duration.ofSeconds(2);
 
+    /// The server reads only the names of its files, while clients still write.
+    private static final Duration LISTING_MAX = Duration.ofSeconds(5);
+
     private static final int NAMED_MAX = 5;
 
     /// Only unlogged relations have an initialization fork, so the other databases need no login.
@@ -45,8 +48,9 @@ record UnloggedData(Function<String, Sql> sessions) {
     String describe() {
         List<String> names = new ArrayList<>();
         try {
+            List<String> databases = ask(ReplicationPlan.DATABASE, DATABASES, LISTING_MAX);
             TimeLimit time = new TimeLimit(NAMES_MAX);
-            for (String database : ask(ReplicationPlan.DATABASE, DATABASES)) {
+            for (String database : databases) {
                 names.addAll(time.spent() ? unchecked(database) : relationsIn(database));
                 if (names.size() > NAMED_MAX) {
                     return String.join(", ", names.subList(0, NAMED_MAX)) + " and others";
@@ -60,7 +64,7 @@ record UnloggedData(Function<String, Sql> sessions) {
 
     private List<String> relationsIn(String database) {
         try {
-            return ask(database, RELATIONS);
+            return ask(database, RELATIONS, NAMES_MAX);
         } catch (SessionException _) {
             return unchecked(database);
         }
@@ -70,9 +74,10 @@ record UnloggedData(Function<String, Sql> sessions) {
         return List.of("those of database " + database);
     }
 
-    private List<String> ask(String database, String query) throws SessionException {
+    private List<String> ask(String database, String query, Duration limit)
+            throws SessionException {
         try (Sql session = sessions.apply(database)) {
-            return session.ask(query).stream().map(List::getFirst).toList();
+            return session.ask(query, limit).stream().map(List::getFirst).toList();
         }
     }
 }
