@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.pgwatchdog.command.time.Workers;
 
 /// A user of this host, on whose behalf root does the work that this user can influence.
 ///
@@ -55,6 +56,7 @@ public record Account(String name, int uid, int gid, Path home) {
     public void become() throws IOException {
         if (!isRoot() && isProcessRoot()) {
             ProcessUser.become(this);
+            Workers.renewThreads();
         }
     }
 

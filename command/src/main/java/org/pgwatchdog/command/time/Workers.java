@@ -30,7 +30,7 @@ public final class Workers {
     static final Workers OF_THIS_PROCESS =
             new Workers(Thread.ofPlatform().daemon().name(IDLE_NAME).factory(), WAIT_MAX);
 
-    private final ThreadPoolExecutor pool;
+    private volatile ThreadPoolExecutor pool;
     private final Duration waitMax;
     private final Deque<Job> waiting = new ConcurrentLinkedDeque<>();
     private volatile String refusal = "";
@@ -39,14 +39,18 @@ public final class Workers {
 
     Workers(ThreadFactory threads, Duration waitMax) {
         this.waitMax = waitMax;
-        this.pool =
-                new ThreadPoolExecutor(
-                        0,
-                        THREADS_MAX,
-                        IDLE_SECONDS,
-                        TimeUnit.SECONDS,
-                        new SynchronousQueue<>(),
-                        threads);
+        this.pool = newPool(threads);
+    }
+
+    private static ThreadPoolExecutor newPool(ThreadFactory threads) {
+        return new ThreadPoolExecutor(
+                0, THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+    }
+
+    /// Gives later work only to new threads, which inherit the capabilities of the thread that submits it. Running work continues,
+    /// and the former threads end when they have been idle for a while.
+    public static void renewThreads() {
+        OF_THIS_PROCESS.pool = newPool(OF_THIS_PROCESS.pool.getThreadFactory());
     }
 
     /// Describes work of this process that has waited too long for a thread, after another attempt to start it. Costs
