@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.pgwatchdog.itest.cluster.BuiltPackages;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
@@ -29,7 +30,7 @@ import org.pgwatchdog.itest.systemd.OperatorHosts;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(Steps.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@RunsDatabases
+@Isolated("on an overloaded machine, a restart takes longer than the others wait for the leader")
 class InstallGuideIT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int PACKAGE = 0;
