@@ -2,12 +2,14 @@ package org.pgwatchdog.replication;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.ArchiveStatus;
@@ -96,10 +98,9 @@ final class ArchiveBacklog implements AutoCloseable {
     /// that remain are tried again by [#advance] if they survive the rewind, and are reported as a gap otherwise.
     ///
     /// @param divergence the LSN at which the server's history leaves that of the primary; later segments are not archived
-    /// @param limit the time for all files. Reading the settings and killing a command can add a few seconds
+    /// @param limit the longest time in which no file is archived. Reading the settings and killing a command can add a few seconds
     /// @return the [#warning] afterwards
     Trouble drain(long divergence, Duration limit) {
-        TimeLimit time = new TimeLimit(limit);
         Task<Boolean> last = pass;
         if (last != null) {
             // A command that is killed can leave an incomplete file in the archive.
@@ -109,7 +110,7 @@ final class ArchiveBacklog implements AutoCloseable {
         try {
             restoreStatusFiles();
             archive.rememberEnvironment();
-            archiveAll(status.readyUpTo(divergence), time);
+            archiveAll(status.readyUpTo(divergence), limit);
         } catch (IOException e) {
             failure = String.valueOf(e.getMessage());
         }
@@ -170,7 +171,7 @@ final class ArchiveBacklog implements AutoCloseable {
             archive.rememberEnvironment();
             if (timeline != completeTimeline) {
                 List<String> files = status.readyBefore(timeline);
-                archiveAll(files, new TimeLimit(Duration.ofDays(1)));
+                archiveAll(files, Duration.ofDays(1));
                 completeTimeline = files.isEmpty() ? timeline : 0;
             }
         } catch (IOException e) {
@@ -204,7 +205,7 @@ final class ArchiveBacklog implements AutoCloseable {
         }
     }
 
-    private void archiveAll(List<String> files, TimeLimit time) throws IOException {
+    private void archiveAll(List<String> files, Duration stallLimit) throws IOException {
         if (waiting.isEmpty()) {
             failure = "";
         }
@@ -221,7 +222,15 @@ final class ArchiveBacklog implements AutoCloseable {
         } else if (settings.command().isBlank()) {
             failure = "archive_command is not set";
         } else {
-            failure = storeAll(settings, files, time).orElse("");
+            try (LongStep step = LongStep.begin(data.path(), LongStep.Kind.ARCHIVING, stallLimit)) {
+                failure =
+                        storeAll(
+                                        settings,
+                                        files,
+                                        step,
+                                        Collections.min(List.of(stallLimit, commandMax)))
+                                .orElse("");
+            }
         }
     }
 
@@ -229,17 +238,22 @@ final class ArchiveBacklog implements AutoCloseable {
     ///
     /// @return the first failure
     private Optional<String> storeAll(
-            WalArchive.Settings settings, List<String> files, TimeLimit time) throws IOException {
+            WalArchive.Settings settings, List<String> files, LongStep step, Duration limit)
+            throws IOException {
         Optional<String> first = Optional.empty();
+        long total = files.stream().mapToLong(this::sizeOf).sum();
+        long done = 0;
         for (String name : files) {
             if (data.role() == DataDirectory.Role.PRIMARY) {
                 waiting.clear(); // The server's own archiver has taken over.
                 break;
             }
-            if (time.spent()) {
+            if (step.isStalled()) {
                 return first.or(() -> Optional.of("the time for archiving has run out"));
             }
-            Optional<WalArchive.Failure> failed = store(settings, name, time.atMost(commandMax));
+            Optional<WalArchive.Failure> failed = store(settings, name, limit);
+            done += failed.isEmpty() ? sizeOf(name) : 0;
+            step.report(done, total);
             if (first.isEmpty()) {
                 first = failed.map(WalArchive.Failure::reason);
             }
@@ -248,6 +262,10 @@ final class ArchiveBacklog implements AutoCloseable {
             }
         }
         return first;
+    }
+
+    private long sizeOf(String name) {
+        return data.path().resolve("pg_wal", name).toFile().length();
     }
 
     private Optional<WalArchive.Failure> store(

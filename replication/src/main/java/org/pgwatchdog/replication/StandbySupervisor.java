@@ -33,7 +33,7 @@ final class StandbySupervisor implements AutoCloseable {
     /// How long a stop waits for a rewind, because a shutdown of the host or the container may follow and terminate it.
     private static final Duration REWIND_AT_END = Duration.ofSeconds(30);
 
-    /// How long a rewind waits for the segments that the server had not archived.
+    /// How long a rewind waits for each of the segments that the server had not archived.
     private static final Duration ARCHIVE_BEFORE_REWIND = Duration.ofSeconds(20);
 
     private static final String NOT_BEGUN =
@@ -249,6 +249,8 @@ final class StandbySupervisor implements AutoCloseable {
             if (rewinds) {
                 long divergence = basis.history().divergenceOf(basis.own(), basis.primary());
                 backlog.ifPresent(it -> it.drain(divergence, ARCHIVE_BEFORE_REWIND));
+                // Archiving may have taken a long time.
+                requireNoLoss(basis);
             }
             repairs.take(step, basis);
         } catch (StepFailure e) {

@@ -141,7 +141,13 @@ class ArchiveBacklogTest {
             }
             assertThat(trio.sh("ls archive")).isEmpty();
 
-            assertThat(backlog.drain(divergence, LIMIT)).isEqualTo(Trouble.NONE);
+            // The limit applies to each file, and all of them together take longer.
+            assertThat(common).hasSizeGreaterThan(2);
+            set(
+                    trio,
+                    "archive_command",
+                    "sleep " + Math.ceilDiv(9, common.size()) + "; cp %p ../archive/%f");
+            assertThat(backlog.drain(divergence, Duration.ofSeconds(8))).isEqualTo(Trouble.NONE);
             assertThat(trio.sh("ls archive").lines()).isEqualTo(common);
             assertThat(ready(trio)).isNotEmpty();
         }

@@ -50,6 +50,7 @@ public final class LongStep implements AutoCloseable {
         CRASH_RECOVERY,
         REPLAY,
         PROMOTION,
+        ARCHIVING,
         REWIND,
         WAL_COPY,
         BASE_BACKUP,
