@@ -290,11 +290,14 @@ public final class LocalServer {
         start(false, List.of(StartOverrides.NO_ARCHIVE));
     }
 
-    /// Whether its startup process has been waiting for one `restore_command` for longer than this.
+    /// Whether its startup process has been waiting for longer than this for a `restore_command` that delivers no data.
     public boolean waitsForArchive(Duration limit) throws IOException {
-        return data.postmaster()
-                .filter(it -> StartupProcess.waitsForCommand(it, limit))
-                .isPresent();
+        Path target = data.path().resolve("pg_wal", "RECOVERYXLOG");
+        Instant written = Instant.ofEpochMilli(target.toFile().lastModified());
+        return Duration.between(written, Instant.now()).abs().compareTo(limit) > 0
+                && data.postmaster()
+                        .filter(it -> StartupProcess.waitsForCommand(it, limit))
+                        .isPresent();
     }
 
     /// The process that replays its WAL; empty unless it is starting or is a standby.

@@ -105,10 +105,7 @@ final class ReplayMonitor {
         boolean hasBacklog = replayed > 0 && goal - replayed >= BACKLOG_MIN;
         boolean pending =
                 (hasBacklog || endOfFiles > 0 || !report.is(State.STANDBY)) && !isHeldUp(report);
-        boolean working =
-                pending
-                        && replayed == replay.replayed()
-                        && startup.filter(StartupProbe::hasWorked).isPresent();
+        boolean working = pending && replayed == replay.replayed() && hasWorked(report, replayed);
         meter.note(
                 Polling.since(created),
                 new ReplayMeter.Sample(replayed, hasBacklog ? goal : 0, pending, working));
@@ -116,6 +113,12 @@ final class ReplayMonitor {
         boolean hidden = replayed > 0 && (endOfFiles > 0 || !report.is(State.STANDBY));
         replay = meter.replay(replayed, hidden ? Math.max(0, end - replayed) : 0);
         step = meter.step(kindOf(report));
+    }
+
+    /// If the position of replay is unknown, new WAL files are a sign of progress too.
+    private boolean hasWorked(Report report, long replayed) {
+        return startup.filter(StartupProbe::hasWorked).isPresent()
+                || (replayed == 0 && report.position().offset() > sampled.position().offset());
     }
 
     private static LongStep.Kind kindOf(Report report) {

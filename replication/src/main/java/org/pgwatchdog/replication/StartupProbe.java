@@ -2,8 +2,11 @@ package org.pgwatchdog.replication;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -15,7 +18,7 @@ import org.pgwatchdog.database.LocalServer;
 final class StartupProbe {
     /// The title names a segment: its timeline, the upper half of its LSN, and its number within that half.
     private static final Pattern RECOVERING =
-            Pattern.compile(" recovering ([0-9A-F]{8}([0-9A-F]{8})([0-9A-F]{8}))");
+            Pattern.compile(" (?:recovering|waiting for) [0-9A-F]{8}([0-9A-F]{8})([0-9A-F]{8})");
 
     private final LocalServer server;
     private Optional<ProcessHandle> process = Optional.empty();
@@ -52,15 +55,31 @@ final class StartupProbe {
         try {
             Matcher title = RECOVERING.matcher(read(pid(), "cmdline"));
             if (title.find()) {
-                long size = Files.size(server.data().path().resolve("pg_wal", title.group(1)));
-                segmentStart =
-                        (Long.parseLong(title.group(2), 16) << 32)
-                                + Long.parseLong(title.group(3), 16) * size;
+                long size = segmentSize();
+                long start =
+                        (Long.parseLong(title.group(1), 16) << 32)
+                                + Long.parseLong(title.group(2), 16) * size;
+                // Each attempt to read an incomplete record can return to the previous segment.
+                segmentStart = start == segmentStart - size ? segmentStart : start;
             }
         } catch (IOException _) {
-            // The process has exited, or the segment has been recycled.
+            // The process has exited, or there is no segment yet.
         }
         return segmentStart;
+    }
+
+    private long segmentSize() throws IOException {
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(
+                        server.data().path().resolve("pg_wal"), "[0-9A-F]".repeat(24))) {
+            Iterator<Path> segments = files.iterator();
+            if (!segments.hasNext()) {
+                throw new IOException("pg_wal contains no segment");
+            }
+            return Files.size(segments.next());
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
     }
 
     /// The search reads the state of all processes of the host, so its result is kept.

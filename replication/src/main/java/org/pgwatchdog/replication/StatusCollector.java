@@ -24,7 +24,7 @@ record StatusCollector(StatusQueries questions, Optional<LocalServer> local) {
     /// With less, PostgreSQL cannot begin another file of its log.
     private static final long FREE_MIN = 32 << 20;
 
-    /// How long one `restore_command` may run before it counts as hanging.
+    /// How long one `restore_command` may run without writing to its file before it counts as hanging.
     private static final Duration RESTORE_MAX = Duration.ofSeconds(10);
 
     Report report() {

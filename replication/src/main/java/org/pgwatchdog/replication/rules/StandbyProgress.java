@@ -1,13 +1,15 @@
 package org.pgwatchdog.replication.rules;
 
 import java.time.Duration;
+import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Report.State;
 
-/// Derives from successive reports how long a server has been in its state, and how long it has received no WAL.
+/// Derives from successive reports how long a server has been in its state, and how long it has received or replayed no WAL.
 final class StandbyProgress {
     private Duration now = Duration.ZERO;
     private Duration stateSince = Duration.ZERO;
     private Duration movedAt = Duration.ZERO;
+    private Duration advancedAt = Duration.ZERO;
     private boolean streams;
     private Report last;
 
@@ -35,6 +37,16 @@ final class StandbyProgress {
         return now.minus(movedAt).compareTo(length) >= 0;
     }
 
+    /// Whether the server has neither received nor replayed WAL for this long, and is not at work in another way.
+    boolean isIdleFor(Duration length) {
+        return now.minus(advancedAt).compareTo(length) >= 0 && !ReplayTime.isAdvancing(last);
+    }
+
+    /// Whether the server should have received WAL by now. Its WAL receiver starts only when it has replayed what it has.
+    boolean isStuckFor(Duration length) {
+        return isStalledFor(length) && isIdleFor(length);
+    }
+
     void primaryChanged(Duration time) {
         movedAt = time;
     }
@@ -51,6 +63,11 @@ final class StandbyProgress {
                 || !source.is(State.PRIMARY)
                 || !own.position().equals(last.position())) {
             movedAt = now;
+        }
+        if (changed
+                || !own.position().equals(last.position())
+                || own.server().replayed() != last.server().replayed()) {
+            advancedAt = now;
         }
         last = own;
     }

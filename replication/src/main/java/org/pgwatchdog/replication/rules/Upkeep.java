@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -34,10 +35,10 @@ public final class Upkeep {
     /// from promotion.
     private static final Duration STALLED = Duration.ofSeconds(10);
 
-    /// How long a start may take before an operator is told.
+    /// How long a start may take before an operator is told, unless it still makes progress.
     private static final Duration START = Duration.ofMinutes(5);
 
-    /// The maximum replay lag, in bytes, at which a standby is attached.
+    /// The replay lag, in bytes, at which any standby is attached. A standby that replays quickly may lag more.
     public static final long LAG_MAX = 16 << 20;
 
     private final int backend;
@@ -392,23 +393,36 @@ public final class Upkeep {
     private Step starting(
             ClusterView view, Report own, Optional<Report> source, WalHistory history) {
         if (source.isPresent()
-                && standby.isStalledFor(RetrySchedule.LONGEST_PAUSE)
+                && standby.isStuckFor(RetrySchedule.LONGEST_PAUSE)
                 && history.isGoneFor(own)) {
             return walMissing(view, source);
         }
         if (trouble.isNone() && standby.isInStateFor(START)) {
-            trouble =
-                    new Trouble(
-                            Code.START_FAILED,
-                            "it has been starting for more than " + START.toMinutes() + " minutes",
-                            "see its server log; if it is not replaying WAL, run: pgwatchdog database copy "
-                                    + backend);
+            trouble = troubleOfLongStart(own, source);
         }
         return source.filter(it -> !cutOff.holds(now, it) && it.systemId().equals(own.systemId()))
                                 .isPresent()
                         && standby.isInStateFor(RetrySchedule.FIRST_PAUSE)
                 ? Step.FOLLOW
                 : Step.REST;
+    }
+
+    private Trouble troubleOfLongStart(Report own, Optional<Report> source) {
+        String cause = "it has been starting for more than " + START.toMinutes() + " minutes";
+        if (standby.isIdleFor(RetrySchedule.LONGEST_PAUSE)) {
+            return new Trouble(
+                    Code.START_FAILED,
+                    cause,
+                    "see its server log; if it is not replaying WAL, run: pgwatchdog database copy "
+                            + backend);
+        }
+        // Such a server would follow a busy primary for ever without accepting connections.
+        return source.filter(it -> ReplayTime.hasCaughtUp(own, it)).isPresent()
+                ? new Trouble(
+                        Code.START_FAILED,
+                        cause + ", although it has caught up with the primary",
+                        "see its server log, and check that hot_standby is on")
+                : Trouble.NONE;
     }
 
     private Step after(Duration wait, Step step) {
@@ -522,12 +536,12 @@ public final class Upkeep {
         if (own.receiver().streams() && !own.receiver().managed()) {
             return foreign(view, own, source);
         }
-        if (standby.isStalledFor(STALLED) && history.isGoneFor(own)) {
+        if (standby.isStuckFor(STALLED) && history.isGoneFor(own)) {
             return walMissing(view, Optional.of(source));
         }
         // The WAL receiver of a delayed standby starts only when the delay has passed for all WAL
         // that it has.
-        if (standby.isStalledFor(STALLED) && trouble.isNone() && !own.isDelayedStandby()) {
+        if (standby.isStuckFor(STALLED) && trouble.isNone() && !own.isDelayedStandby()) {
             trouble = whyNotStreaming(own);
         }
         return stalled(view) ? Step.DETACH : Step.FOLLOW;
@@ -615,7 +629,7 @@ public final class Upkeep {
         return (order.exists() || attachment.isWanted(backend))
                         && trouble.isNone()
                         && !view.isAttached(backend)
-                        && own.lagBehind(source) <= LAG_MAX
+                        && ReplayTime.hasCaughtUp(own, source)
                 ? Step.ATTACH
                 : Step.REST;
     }

@@ -3,6 +3,7 @@ package org.pgwatchdog.replication.rules;
 import java.util.List;
 import java.util.Set;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.report.Replay;
 import org.pgwatchdog.replication.rules.Report.Activity;
 import org.pgwatchdog.replication.rules.Report.Receiver;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -54,6 +55,36 @@ final class Reports {
     static Report after(int timeline, long switchPoint, Report report) {
         return report.with(
                 report.details().withHistory(List.of(new WalPosition(timeline, switchPoint))));
+    }
+
+    /// The same server with this much WAL left to replay.
+    static Report replaying(long backlog, long bytesPerSecond, long idleSeconds, Report report) {
+        long replayed = report.position().offset() - backlog;
+        Report.Server server =
+                report.answers()
+                        ? new Report.Server(
+                                17,
+                                replayed,
+                                report.receiver(),
+                                report.server().synchronousNames(),
+                                List.of())
+                        : report.server();
+        Replay replay =
+                new Replay(
+                        replayed,
+                        report.answers() ? 0 : backlog,
+                        bytesPerSecond,
+                        true,
+                        idleSeconds * 1000);
+        Details details = report.details().with(report.details().measurements().with(replay));
+        return new Report(
+                report.backend(),
+                report.state(),
+                "7",
+                report.position(),
+                server,
+                Trouble.NONE,
+                details);
     }
 
     static Report flagged(Details.Flag flag, Report report) {

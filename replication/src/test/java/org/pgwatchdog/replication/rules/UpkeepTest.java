@@ -5,6 +5,7 @@ import static org.pgwatchdog.replication.rules.Reports.cutOff;
 import static org.pgwatchdog.replication.rules.Reports.down;
 import static org.pgwatchdog.replication.rules.Reports.flagged;
 import static org.pgwatchdog.replication.rules.Reports.primary;
+import static org.pgwatchdog.replication.rules.Reports.replaying;
 import static org.pgwatchdog.replication.rules.Reports.silent;
 import static org.pgwatchdog.replication.rules.Reports.streaming;
 import static org.pgwatchdog.replication.rules.Reports.view;
@@ -25,6 +26,7 @@ import org.pgwatchdog.replication.rules.Upkeep.Step;
 
 /// Which steps backend 1 takes. Backend 0 is the primary, on timeline 2, which began at 100.
 final class UpkeepTest {
+    private static final long MB = 1 << 20;
     private static final Report WELL = streaming(1, 2, 200, 0);
     private static final Report DIVERGED = cutOff(1, 1, 150);
 
@@ -259,6 +261,51 @@ final class UpkeepTest {
         assertThat(during(20, down(1, State.STARTING, 2, 190))).containsExactly(Step.FOLLOW);
         assertThat(upkeep.trouble().code()).isEqualTo(Code.START_FAILED);
         assertThat(upkeep.order()).isEqualTo(Upkeep.Order.NONE);
+    }
+
+    @Test
+    void replayIsProgressUntilItStalls() {
+        source = primary(0, 2, 9000 * MB);
+        upkeep.ordered(now, Upkeep.Order.FOLLOW);
+        Report starting = down(1, State.STARTING, 2, 5000 * MB);
+        Report running = waiting(1, 2, 5000 * MB, 0);
+        for (Report own : List.of(starting, running)) {
+            assertThat(during(3600, replaying(4000 * MB, MB, 30, own)))
+                    .containsExactly(Step.FOLLOW);
+            assertThat(upkeep.trouble()).isEqualTo(Trouble.NONE);
+            assertThat(upkeep.order()).isEqualTo(Upkeep.Order.FOLLOW);
+        }
+        during(1, replaying(4000 * MB, MB, 60, running));
+        assertThat(upkeep.trouble().code()).isEqualTo(Code.NOT_STREAMING);
+        during(301, replaying(4000 * MB, MB, 60, starting));
+        assertThat(upkeep.trouble().remedy()).contains("database copy");
+    }
+
+    /// The archive may have the WAL that the primary has removed.
+    @Test
+    void aStandbyIsNotRebuiltWhileItReplays() {
+        upkeep = new Upkeep(1, new Upkeep.Means("s1", true, true));
+        source = primary(0, 2, 9000 * MB);
+        history = new WalHistory(history.ends(), 8000 * MB);
+        for (Report own :
+                List.of(down(1, State.STARTING, 2, 500 * MB), waiting(1, 2, 500 * MB, 0))) {
+            assertThat(during(600, replaying(400 * MB, MB, 0, own))).containsExactly(Step.FOLLOW);
+            assertThat(during(1, replaying(400 * MB, MB, 60, own))).containsExactly(Step.COPY);
+        }
+    }
+
+    @Test
+    void aStandbyThatKeepsUpWithoutAcceptingConnectionsIsReported() {
+        during(301, replaying(10, MB, 0, down(1, State.STARTING, 2, 200)));
+        assertThat(upkeep.trouble().remedy()).contains("hot_standby").doesNotContain("copy");
+    }
+
+    @Test
+    void aStandbyIsAttachedWithinOneSecondOfReplay() {
+        source = primary(0, 2, 1000 * MB);
+        Report own = streaming(1, 2, 960 * MB, 0);
+        assertThat(during(5, replaying(20 * MB, 20 * MB, 0, own))).isEmpty();
+        assertThat(during(1, replaying(20 * MB, 100 * MB, 0, own))).containsExactly(Step.ATTACH);
     }
 
     @Test
