@@ -14,6 +14,7 @@ import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.report.Measurements;
+import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Confirmations;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.FailoverLimits;
@@ -216,7 +217,7 @@ final class Database implements AutoCloseable {
                 || local.filter(it -> it.hasPendingRewind() || it.hasPendingCopy()).isPresent()) {
             return Report.of(member.backend(), Report.State.REPAIRING);
         }
-        Report report = replay.measure(promoter.observe(examination::report));
+        Report report = promoter.observe(examination::report);
         lastReport = report;
         lastAnswer.note(report);
         if (report.answers()) {
@@ -411,13 +412,25 @@ final class Database implements AutoCloseable {
         }
     }
 
-    /// Terminates a receiver that has stopped streaming but still runs.
+    /// Terminates a receiver that has stopped streaming but still runs, or that the startup process would stop only when it has
+    /// replayed its current segment.
     ///
     /// @return whether the standby had no receiver any more
     private boolean terminateLingeringReceiver() throws IOException {
-        Report.Receiver now = report().receiver();
-        if (now.activity() == Report.Activity.BUSY) {
+        Report report = report();
+        Report.Receiver now = report.receiver();
+        boolean busy = now.activity() == Report.Activity.BUSY;
+        if (busy
+                || (now.streams()
+                        && now.source() == Report.Receiver.NOBODY
+                        && ReplayTime.backlog(report) > 0)) {
             receiver.terminate();
+        }
+        if (busy
+                && report.position().offset() == report.server().replayed()
+                && ReplayTime.toReplay(report).compareTo(CUT_OFF) > 0) {
+            // After a restart, it finds the end of its WAL only by replaying all of it.
+            throw new IOException("backend " + member.backend() + " is still replaying its WAL");
         }
         return now.isCutOff();
     }

@@ -2,6 +2,7 @@ package org.pgwatchdog.replication;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.FailoverLimits;
@@ -24,7 +26,7 @@ final class Failover {
     /// The pause between two polls of the servers while no step is safe.
     private static final Duration PAUSE = Duration.ofMillis(200);
 
-    /// How long the successor may take to fetch the missing WAL from another standby.
+    /// How long one attempt to fetch the missing WAL from another standby lasts. The servers are compared again before the next one.
     private static final Duration CATCH_UP = Duration.ofSeconds(10);
 
     private final Databases databases;
@@ -41,6 +43,7 @@ final class Failover {
     private final long begun = System.nanoTime();
     private Duration grace = Order.Kind.LOOK.limit();
     private boolean promoted;
+    private boolean onlyNeedsTime;
 
     /// Prepares a failover.
     ///
@@ -86,9 +89,11 @@ final class Failover {
     ///     are executed
     /// @return the reply that names the new primary, or the reason why there is none
     Reply run(Duration limit) {
+        onlyNeedsTime = false;
         look();
         // If a server does not respond, the first poll alone can take longer than the limit.
         long start = System.nanoTime();
+        List<Report> initial = List.copyOf(reports.values());
         Set<Class<?>> taken = new HashSet<>();
         while (cluster.mayFailOver()) {
             Duration elapsed = Polling.since(begun);
@@ -102,13 +107,39 @@ final class Failover {
                             || step.equals(new Succession.Step.Wait(MaintenanceMode.OBSTACLE));
             boolean late = !isOwed(step, taken) && Polling.since(start).compareTo(limit) > 0;
             if (hopeless || late || Thread.currentThread().isInterrupted()) {
+                onlyNeedsTime = late && !hopeless && awaitsProgress(initial);
                 return Reply.failed(-1, "no standby was promoted: " + whyNotDone(step));
             }
+            boolean isFirst = taken.isEmpty();
             taken.add(step.getClass());
             log.step(step, view, reports);
             take(step);
+            if (isFirst && step instanceof Succession.Step.Demote) {
+                // A shutdown lasts as long as it makes progress.
+                start = System.nanoTime();
+            }
         }
         return Reply.failed(-1, "no standby was promoted: this node is not the leader");
+    }
+
+    /// Whether the last [#run] has ended only because a server is still replaying WAL or being promoted, and makes progress.
+    boolean onlyNeedsTime() {
+        return onlyNeedsTime;
+    }
+
+    private boolean awaitsProgress(List<Report> before) {
+        Report named = reports.get(cluster.view().primary());
+        // The standbys stay away from a primary that may still run only for a limited time.
+        if (named != null && (named.is(Report.State.PRIMARY) || named.is(Report.State.UNKNOWN))) {
+            return false;
+        }
+        // A standby that still streams could advance without end.
+        return reports.values().stream().noneMatch(one -> one.receiver().streams())
+                && (reports.values().stream().anyMatch(ReplayTime::isAdvancing)
+                        || before.stream()
+                                .anyMatch(one ->
+                                        ReplayTime.hasAdvanced(
+                                                one, reports.getOrDefault(one.backend(), one))));
     }
 
     /// Whether the failover can continue only after a backend has been attached or detached.
@@ -169,9 +200,9 @@ final class Failover {
                 }
             }
             case Succession.Step.CutOff(List<Integer> backends) ->
-                    backends.stream()
-                            .map(id -> databases.post(Order.of(Order.Kind.CUT_OFF, id)))
-                            .toList()
+                    databases
+                            .postAll(Order.Kind.CUT_OFF, backends, -1)
+                            .values()
                             .forEach(reply -> heard(reply.join()));
             case Succession.Step.CatchUp(int backend, int source) -> catchUp(backend, source);
             case Succession.Step.Promote(int backend) -> promote(backend);
@@ -261,12 +292,12 @@ final class Failover {
 
     private void catchUp(int backend, int source) {
         Report goal = Objects.requireNonNull(reports.get(source));
-        boolean done =
-                heard(databases.send(Order.of(Order.Kind.CATCH_UP, backend, source)))
-                        && Polling.until(CATCH_UP, () -> databases.look(backend).hasAllOf(goal));
-        if (done) {
+        Report before = Objects.requireNonNull(reports.get(backend));
+        boolean accepted = heard(databases.send(Order.of(Order.Kind.CATCH_UP, backend, source)));
+        if (accepted && Polling.until(CATCH_UP, () -> databases.look(backend).hasAllOf(goal))) {
             notes.add("it fetched the missing WAL from backend " + source);
-        } else {
+        } else if (!accepted
+                || !succession.shouldRepeatCatchUp(before, databases.look(backend), goal)) {
             obstacle =
                     "backend "
                             + backend
@@ -293,14 +324,15 @@ final class Failover {
                             ? "the loss of any commits that it lacks is accepted"
                             : "the cluster record could not be written, so repeat this command");
         }
-        List<CompletableFuture<Reply>> told =
+        List<Integer> followers =
                 reports.values().stream()
                         .filter(one -> one.is(Report.State.STANDBY) && one.receiver().isCutOff())
                         .filter(one ->
                                 chosen.hasAllOf(one) && !record.forked().contains(one.backend()))
-                        .map(one ->
-                                databases.post(Order.of(Order.Kind.FOLLOW, one.backend(), primary)))
+                        .map(Report::backend)
                         .toList();
+        Collection<CompletableFuture<Reply>> told =
+                databases.postAll(Order.Kind.FOLLOW, followers, primary).values();
         log.done(primary);
         if (mayAttach) {
             // Wait for the replies, because this process may exit right after the failover.

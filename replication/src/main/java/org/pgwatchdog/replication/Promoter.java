@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.pgwatchdog.replication.report.Replay;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.Report;
@@ -26,7 +27,7 @@ final class Promoter {
 
     private static final Duration PROMOTION = Duration.ofSeconds(5);
 
-    /// A server that is no primary after this time has been restarted, and has forgotten the order.
+    /// A server that has made no progress for this time and is not a primary has been restarted, and has forgotten the request.
     private static final Duration PROMOTION_FORGOTTEN = Duration.ofMinutes(1);
 
     private final ReplicationPlan plan;
@@ -55,7 +56,7 @@ final class Promoter {
         this.backend = questions.backend();
     }
 
-    /// Takes a report, and gives it the state `PROMOTING` while a promotion is under way.
+    /// Takes a report with its measurements, and gives it the state `PROMOTING` while a promotion is under way.
     Report observe(Supplier<Report> examination) {
         boolean wasPromoting = isPromoting();
         Report report = examination.get();
@@ -66,10 +67,19 @@ final class Promoter {
                 && (report.is(Report.State.STANDBY)
                         || report.is(Report.State.STARTING)
                         || report.is(Report.State.UNKNOWN))) {
-            return report.with(Report.State.PROMOTING);
+            return noteProgress(database.replay().measure(report.with(Report.State.PROMOTING)));
         }
         if (wasPromoting) {
             promoting = false;
+        }
+        return database.replay().measure(report);
+    }
+
+    /// A promotion can take minutes, because PostgreSQL first replays what remains in the archive, and resets unlogged tables.
+    private Report noteProgress(Report report) {
+        Replay replay = report.details().measurements().replay();
+        if (replay.pending() && replay.idleMillis() == 0 && !report.receiver().streams()) {
+            promotingSince = System.nanoTime();
         }
         return report;
     }

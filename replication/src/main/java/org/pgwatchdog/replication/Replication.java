@@ -11,8 +11,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.PeriodicWatch;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -48,6 +50,9 @@ public final class Replication implements AutoCloseable {
     /// How long a status waits for new reports, and the age from which it asks for them.
     private static final Duration STATUS = Duration.ofMillis(500);
 
+    /// A status asks a standby again if it appears to lag by more than this many bytes.
+    private static final long DOUBTFUL_LAG = 64 << 10;
+
     /// An older report is not shown.
     private static final Duration STALE = Duration.ofSeconds(10);
 
@@ -59,7 +64,7 @@ public final class Replication implements AutoCloseable {
     private final SlowServers slowServers;
     private final LagSample lagSample;
     private final List<CrashRecoveryWatch> crashRecoveries;
-    private final ReentrantLock replacing = new ReentrantLock();
+    private final ReentrantLock replacing = new ReentrantLock(true);
     private final AtomicBoolean switching = new AtomicBoolean();
 
     /// The standby that the current switchover has promoted; negative if there is none. If it fails while the switchover waits
@@ -218,6 +223,15 @@ public final class Replication implements AutoCloseable {
         return new Failover(plan, limits, databases, cluster, wish, mayAttach);
     }
 
+    /// Another request can take its turn between two attempts.
+    private Reply runWhileItProgresses(Failover failover, int old) {
+        Reply reply;
+        do {
+            reply = run(failover, old, FAILOVER);
+        } while (failover.onlyNeedsTime() && !Thread.currentThread().isInterrupted());
+        return reply;
+    }
+
     private Reply run(Failover failover, int old, Duration limit) {
         replacing.lock();
         try {
@@ -287,7 +301,8 @@ public final class Replication implements AutoCloseable {
             }
             if (order.kind() == Order.Kind.REPLACE_PRIMARY) {
                 int old = order.backend() < 0 ? lost : order.backend();
-                return run(failover(old, order.other(), order.forced(), true), old, FAILOVER);
+                return runWhileItProgresses(
+                        failover(old, order.other(), order.forced(), true), old);
             }
             if (order.kind() == Order.Kind.RESTART_PRIMARY) {
                 return new Restarts(databases, cluster).ofPrimary(order.backend());
@@ -420,6 +435,7 @@ public final class Replication implements AutoCloseable {
                 filling == null ? failover(lost, formerPrimary(view), false, true) : filling;
         Reply reply = run(failover, lost, WATCH);
         filling = reply.succeeded() ? null : failover;
+        pause = failover.onlyNeedsTime() ? WATCH_CLOSELY : pause;
         if (reply.succeeded() || !vacancy.equals(before)) {
             cluster.tell(
                     true,
@@ -496,29 +512,49 @@ public final class Replication implements AutoCloseable {
     }
 
     /// A recent report of each database, for a status. Waits half a second at most.
+    ///
+    /// If a standby's report is older than the primary's, the WAL that was written in between looks like lag, and like a loss in
+    /// a failover. A standby that appears to lag is therefore asked again.
     public List<Report> reports() {
-        return reportsOf(plan.backends());
+        TimeLimit time = new TimeLimit(STATUS);
+        int primary = cluster.view().primary();
+        // A host that is down must not use up the time for the second request.
+        refresh(plan.backends().stream().filter(this::isOutdated), STATUS.dividedBy(2));
+        Report source = latest(primary);
+        boolean isCurrent = databases.recent(primary, STATUS.multipliedBy(2)).isPresent();
+        refresh(
+                plan.backends().stream()
+                        .filter(id ->
+                                isOutdated(id)
+                                        || (latest(id).streamsFrom(primary)
+                                                && latest(id).lagBehind(source) > DOUBTFUL_LAG)),
+                time.remaining());
+        return plan.backends().stream()
+                .map(id -> id == primary && isCurrent ? source : latest(id))
+                .toList();
     }
 
     /// The same for one database, which does not wait for the others.
     public Report report(int backend) {
-        return reportsOf(List.of(backend)).getFirst();
+        refresh(Stream.of(backend).filter(this::isOutdated), STATUS);
+        return latest(backend);
     }
 
-    private List<Report> reportsOf(Collection<Integer> backends) {
-        CompletableFuture<?>[] asked =
-                backends.stream()
-                        .filter(id -> databases.recent(id, STATUS).isEmpty())
-                        .map(this::lookOnce)
-                        .toArray(CompletableFuture<?>[]::new);
+    private boolean isOutdated(int backend) {
+        return databases.recent(backend, STATUS).isEmpty();
+    }
+
+    private void refresh(Stream<Integer> backends, Duration limit) {
         var _ =
-                CompletableFuture.allOf(asked)
-                        .completeOnTimeout(null, STATUS.toMillis(), TimeUnit.MILLISECONDS)
+                CompletableFuture.allOf(
+                                backends.map(this::lookOnce).toArray(CompletableFuture<?>[]::new))
+                        .completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS)
                         .exceptionally(_ -> null)
                         .join();
-        return backends.stream()
-                .map(id -> databases.recent(id, STALE).orElseGet(() -> Report.unknown(id)))
-                .toList();
+    }
+
+    private Report latest(int backend) {
+        return databases.recent(backend, STALE).orElseGet(() -> Report.unknown(backend));
     }
 
     @Override

@@ -64,6 +64,14 @@ public final class ReplayTime {
         return replay.pending() && !hasStalled(replay);
     }
 
+    /// Whether a standby has received or replayed WAL between two reports.
+    public static boolean hasAdvanced(Report before, Report after) {
+        return after.is(Report.State.STANDBY)
+                && !after.isDelayedStandby()
+                && (after.position().offset() > before.position().offset()
+                        || after.server().replayed() > before.server().replayed());
+    }
+
     private static boolean hasStalled(Replay replay) {
         return StepProgress.isStall(replay.idleMillis());
     }

@@ -2,6 +2,7 @@ package org.pgwatchdog.replication.rules;
 
 import java.util.List;
 import java.util.Optional;
+import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Trouble.Code;
 
@@ -83,7 +84,12 @@ public final class Fitness {
         return !standby.has(Flag.REPLAY_PAUSED)
                 && !standby.has(Flag.REPLAY_BLOCKED)
                 && !standby.has(Flag.RESTORE_HANGS)
-                && standby.position().offset() - standby.server().replayed() <= Upkeep.LAG_MAX;
+                && ReplayTime.backlog(standby) <= ReplayTime.negligibleLag(standby);
+    }
+
+    /// Whether this standby can be expected to finish replaying its WAL, however long that takes.
+    static boolean replays(Report standby) {
+        return replaysPromptly(standby) || ReplayTime.isAdvancing(standby);
     }
 
     /// Explains why a failover cannot rely on the WAL position of a standby that responds.

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -149,6 +150,16 @@ public final class Succession {
     /// Sets whether this node is in maintenance mode. The mode of the other nodes is taken from the reports.
     public void maintenanceIs(boolean on) {
         maintenance = on;
+    }
+
+    /// Whether a [Step.CatchUp] that has not finished in time is worth another attempt. It is if the standby has made progress,
+    /// unless its source could become the primary sooner.
+    public boolean shouldRepeatCatchUp(Report before, Report after, Report source) {
+        boolean sourceIsSooner =
+                Fitness.replaysPromptly(source)
+                        || !new ReplayRanking(List.of(after, source), source).isAmongFirst(after);
+        return ReplayTime.hasAdvanced(before, after)
+                && (isForced(after) || !isFit(source) || !sourceIsSooner);
     }
 
     /// Records that the last [Step.CatchUp] has failed.
@@ -384,7 +395,28 @@ public final class Succession {
         return Rollback.openChoice(record)
                 .filter(_ -> !wish.forced() || wish.preferred() < 0)
                 .<Step>map(Step.Wait::new)
-                .orElseGet(() -> amongSettled(elapsed, view, all, strays, settled));
+                .orElseGet(() ->
+                        awaitingReplay(amongSettled(elapsed, view, all, strays, settled), all));
+    }
+
+    /// Replaces the advice to accept a loss while a server only needs time until it can be compared.
+    private static Step awaitingReplay(Step step, List<Report> all) {
+        if (!(step instanceof Step.Wait(String reason) && reason.endsWith(FORCE))) {
+            return step;
+        }
+        return all.stream()
+                .filter(one ->
+                        one.is(State.STARTING) || one.receiver().activity() == Report.Activity.BUSY)
+                .filter(ReplayTime::isAdvancing)
+                .findFirst()
+                .<Step>map(one ->
+                        new Step.Wait(
+                                reason.replace(
+                                        FORCE,
+                                        "; waiting until backend "
+                                                + one.backend()
+                                                + " has replayed its WAL")))
+                .orElse(step);
     }
 
     /// @param settled the standbys whose positions are final
@@ -630,7 +662,7 @@ public final class Succession {
     /// @param latest the standbys on the timeline of the furthest one
     private Step successor(ClusterView view, List<Report> latest, Report furthest) {
         boolean canCatchUp = !catchUpFailed && furthest.is(State.STANDBY);
-        Optional<Report> candidate =
+        List<Report> candidates =
                 latest.stream()
                         .filter(one -> one.is(State.STANDBY) && one.backend() != wish.lost())
                         .filter(one ->
@@ -640,19 +672,9 @@ public final class Succession {
                                         || (canCatchUp
                                                 && !one.has(Flag.RELOAD_FAILS)
                                                 && mayCatchUp(one)))
-                        .max(
-                                // If the reply to a promotion is lost, choose that standby again.
-                                Comparator.comparing(this::isForced)
-                                        .thenComparing(Fitness::replaysPromptly)
-                                        .thenComparing(one -> one.backend() == promoted)
-                                        .thenComparing(one -> !one.has(Flag.RELOAD_FAILS))
-                                        .thenComparing(one -> one.backend() == wish.preferred())
-                                        .thenComparing(Fitness::servesApplications)
-                                        .thenComparingInt(one -> limits.rankOf(one.backend()))
-                                        .thenComparingInt(one ->
-                                                -LogicalSlots.missingOn(one, wish.lastPrimary())
-                                                        .size())
-                                        .thenComparing(BY_LSN));
+                        .toList();
+        Optional<Report> candidate =
+                candidates.stream().max(preference(new ReplayRanking(candidates, furthest)));
         if (candidate.isPresent() && !candidate.get().hasAllOf(furthest)) {
             return new Step.CatchUp(candidate.get().backend(), furthest.backend());
         }
@@ -670,6 +692,32 @@ public final class Succession {
         }
         promoted = id;
         return new Step.Promote(id);
+    }
+
+    /// Orders equally safe successors, the best one last.
+    private Comparator<Report> preference(ReplayRanking replay) {
+        return Comparator.comparing(this::isForced)
+                .thenComparing(replay::isAmongFirst)
+                .thenComparing(this::isPrepared)
+                .thenComparing(Fitness::replaysPromptly)
+                // If the reply to a promotion is lost, choose that standby again.
+                .thenComparing(one -> one.backend() == promoted)
+                .thenComparing(one -> !one.has(Flag.RELOAD_FAILS))
+                .thenComparing(one -> one.backend() == wish.preferred())
+                .thenComparing(Fitness::servesApplications)
+                .thenComparingInt(one -> limits.rankOf(one.backend()))
+                .thenComparingInt(one -> -LogicalSlots.missingOn(one, wish.lastPrimary()).size())
+                .thenComparing(replay.byReadiness())
+                .thenComparing(BY_LSN);
+    }
+
+    /// Whether this is the successor that a switchover has prepared. The shutdown of a busy primary leaves it a backlog.
+    private boolean isPrepared(Report one) {
+        return planned
+                && one.backend() == wish.preferred()
+                && (promoted < 0 || promoted == one.backend())
+                && !one.has(Flag.RELOAD_FAILS)
+                && Fitness.replays(one);
     }
 
     /// Whether this standby may fetch WAL from another standby. A former primary stays isolated unless it is the
@@ -738,9 +786,19 @@ public final class Succession {
             return false;
         }
         boolean crashed = one.is(State.CRASHED_PRIMARY) || one.is(State.CRASHED_STANDBY);
-        return loss.bytesOnlyOn(one) > (crashed ? negligible : 0)
+        return loss.bytesOnlyOn(one) > (crashed ? negligibleAfterCrash(loss) : 0)
                 || (one.timeline() > 0
                         && Timelines.relation(one, loss.furthest()) == Relation.DESCENDANT);
+    }
+
+    /// A busy primary always has some megabytes of WAL that it has not sent yet. If they contain no acknowledged commit, they
+    /// are not worth its crash recovery.
+    private long negligibleAfterCrash(DataLoss loss) {
+        return !planned && loss.isRecorded() && loss.missingCommit().isEmpty()
+                ? Math.max(
+                        negligible,
+                        loss.furthest().details().measurements().replay().bytesPerSecond())
+                : negligible;
     }
 
     /// Returns the reason why the known loss of WAL is too large; empty if it is acceptable. A switchover must lose no
