@@ -179,6 +179,7 @@ public record ReplicationStatus(
                 .put("verdict", word(Verdict.of(forecast)))
                 .put("successor", forecast.successor() >= 0 ? forecast.successor() : null)
                 .put("lossBytes", forecast.lossBytes())
+                .put("replayMs", forecast.replayTime().toMillis())
                 .put("synchronous", forecast.synchronous())
                 .putOrNull("obstacle", HistoryEntry.plain(forecast.obstacle()))
                 .put(

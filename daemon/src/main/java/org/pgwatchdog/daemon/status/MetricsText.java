@@ -309,6 +309,10 @@ public final class MetricsText {
                 "failover_loss_bytes",
                 "Amount of the primary's WAL that the best standby has not received.",
                 (double) forecast.lossBytes());
+        gauge(
+                "failover_replay_seconds",
+                "Estimated time by which WAL replay would delay a failover.",
+                forecast.replayTime().toMillis() / 1e3);
         gauges(
                 "failover_warning",
                 "1 for each kind of server problem that would delay a failover or cause trouble"

@@ -25,6 +25,7 @@ public final class StableStatus {
                     "phi",
                     "lagBytes",
                     "lossBytes",
+                    "replayMs",
                     "doneBytes",
                     "totalBytes",
                     "remainingMs",

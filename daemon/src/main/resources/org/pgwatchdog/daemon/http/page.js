@@ -2,6 +2,7 @@
 // The status page.
 
 const SILENCE = 5000; // as the daemon has it: a shorter silence is no news
+const NOTICEABLE_REPLAY = 2000; // Any busy standby needs a moment to replay its WAL.
 const STEP_IDLE = 15000; // A shorter time without progress is normal for a long step.
 const ALIVE = 20000; // the daemon says something every 15 s at least
 
@@ -225,6 +226,7 @@ function showFailover(forecast) {
     ? el("span", "", `Failover: ready. PostgreSQL ${forecast.successor} would be promoted; ${loss} would be lost.`)
     : forecast.verdict === "unknown" ? el("span", "warn", "Failover: unknown: ", word(forecast.obstacle), ".")
     : el("span", "bad", "Failover: NOT POSSIBLE: ", word(forecast.obstacle), "."));
+  if (forecast.replayMs >= NOTICEABLE_REPLAY) line.append(el("span", "warn", ` WAL replay would delay the failover by about ${span(forecast.replayMs)}.`));
 }
 
 /** Shows the failovers and switchovers of PostgreSQL, newest first. */

@@ -3,6 +3,7 @@ package org.pgwatchdog.daemon.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -61,8 +62,8 @@ class ReplicationStatusTest {
     @Test
     void aReadyForecastNamesTheSuccessor() {
         assertJson(
-                new Forecast(0, 1, 16, true, "", List.of()),
-                "{ready:true,verdict:ready,successor:1,lossBytes:16,synchronous:true,obstacle:null,warnings:[]}");
+                new Forecast(0, 1, 16, true, "", List.of(), false, Duration.ofMinutes(2)),
+                "{ready:true,verdict:ready,successor:1,lossBytes:16,replayMs:120000,synchronous:true,obstacle:null,warnings:[]}");
     }
 
     @Test
@@ -73,7 +74,7 @@ class ReplicationStatusTest {
                 new Forecast(0, 1, 0, false, "", List.of(new Forecast.Warning(1, trouble)))
                         .blockedBy("e\rf"),
                 """
-                {ready:false,verdict:'not-possible',successor:null,lossBytes:0,synchronous:false,obstacle:'e?f',
+                {ready:false,verdict:'not-possible',successor:null,lossBytes:0,replayMs:0,synchronous:false,obstacle:'e?f',
                  warnings:[{backend:1,code:'replay-paused',cause:'a?b',remedy:'c?d'}]}
                 """);
     }

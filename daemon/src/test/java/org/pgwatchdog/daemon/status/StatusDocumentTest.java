@@ -366,11 +366,12 @@ class StatusDocumentTest {
         assertThat(json(document).getAsJsonObject("failover").get("successor")).hasToString("1");
         assertThat(StableStatus.of(document.toJson()))
                 .contains("successor")
-                .doesNotContain("lossBytes");
+                .doesNotContain("lossBytes", "replayMs");
         assertThat(metrics(MetricsFormat.OPEN_METRICS, document))
                 .contains(
                         "\npgwatchdog_failover_ready 1\n",
-                        "\npgwatchdog_failover_loss_bytes 4096\n")
+                        "\npgwatchdog_failover_loss_bytes 4096\n",
+                        "\npgwatchdog_failover_replay_seconds 0\n")
                 .containsOnlyOnce(
                         "\npgwatchdog_failover_warning{backend=\"1\",host=\"db2\",port=\"5432\",code=\"pending-restart\"} 1");
     }

@@ -1,5 +1,6 @@
 package org.pgwatchdog.replication.rules;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 /// @param obstacle why the failover would fail, as a sentence without a final period; empty if it would succeed
 /// @param warnings problems that would delay the failover, or that would surface after it
 /// @param unchecked whether `obstacle` names a step that could not be checked, so that the failover may still succeed
+/// @param replayTime by how much WAL replay would delay the first commit on the successor; zero if there is no successor
 public record Forecast(
         int primary,
         int successor,
@@ -22,7 +24,8 @@ public record Forecast(
         boolean synchronous,
         String obstacle,
         List<Warning> warnings,
-        boolean unchecked) {
+        boolean unchecked,
+        Duration replayTime) {
     /// The obstacle while checks are in progress, so that it is worth asking again.
     public static final String PENDING = "the nodes have not finished checking their hosts";
 
@@ -45,6 +48,26 @@ public record Forecast(
         warnings = List.copyOf(warnings);
     }
 
+    /// A forecast for standbys that have no WAL to replay.
+    public Forecast(
+            int primary,
+            int successor,
+            long lossBytes,
+            boolean synchronous,
+            String obstacle,
+            List<Warning> warnings,
+            boolean unchecked) {
+        this(
+                primary,
+                successor,
+                lossBytes,
+                synchronous,
+                obstacle,
+                warnings,
+                unchecked,
+                Duration.ZERO);
+    }
+
     /// A forecast for which every step could be checked.
     public Forecast(
             int primary,
@@ -63,12 +86,14 @@ public record Forecast(
 
     /// The same forecast with a step that could not be checked.
     Forecast undecided(String reason) {
-        return new Forecast(primary, successor, lossBytes, synchronous, reason, warnings, true);
+        return new Forecast(
+                primary, successor, lossBytes, synchronous, reason, warnings, true, replayTime);
     }
 
     Forecast with(List<Warning> more) {
         List<Warning> all = Stream.concat(warnings.stream(), more.stream()).toList();
-        return new Forecast(primary, successor, lossBytes, synchronous, obstacle, all, unchecked);
+        return new Forecast(
+                primary, successor, lossBytes, synchronous, obstacle, all, unchecked, replayTime);
     }
 
     /// The same forecast with an obstacle that lies outside the databases.

@@ -1,13 +1,17 @@
 package org.pgwatchdog.replication.rules;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Report.Activity;
 import org.pgwatchdog.replication.rules.Report.Receiver;
@@ -20,6 +24,9 @@ public final class Rehearsal {
     /// A failover needs a few steps only: cut off, catch up, promote.
     private static final int STEPS_MAX = 8;
 
+    /// A longer delay of the failover by WAL replay causes a warning.
+    private static final Duration LONG_REPLAY = Duration.ofSeconds(10);
+
     private final Map<Integer, String> names;
     private final ClusterView view;
     private final Report primary;
@@ -27,6 +34,11 @@ public final class Rehearsal {
     private final boolean mayCommitAlone;
     private final boolean isManaged;
     private final SortedMap<Integer, Report> reports = new TreeMap<>();
+
+    /// The time after which a standby has replayed the WAL that the first commit waits for.
+    private record Delay(int backend, Duration length) {
+        static final Delay NONE = new Delay(-1, Duration.ZERO);
+    }
 
     private Rehearsal(
             Map<Integer, String> names,
@@ -87,6 +99,7 @@ public final class Rehearsal {
     }
 
     private Forecast run(List<Forecast.Warning> warnings) {
+        Map<Integer, Report> initial = Map.copyOf(reports);
         int successor = -1;
         String obstacle = "";
         for (int count = 0; count < STEPS_MAX && successor < 0 && obstacle.isEmpty(); count++) {
@@ -105,13 +118,55 @@ public final class Rehearsal {
             obstacle =
                     successor < 0 ? "no standby can be promoted" : whyCommitsWouldWait(successor);
         }
+        Delay delay =
+                successor < 0
+                        ? Delay.NONE
+                        : delayOf(Objects.requireNonNull(initial.get(successor)));
         return new Forecast(
-                primary.backend(),
-                successor,
-                succession.lossBytes(),
-                DataLoss.isSynchronous(primary),
-                obstacle,
-                warnings);
+                        primary.backend(),
+                        successor,
+                        succession.lossBytes(),
+                        DataLoss.isSynchronous(primary),
+                        obstacle,
+                        warnings,
+                        false,
+                        delay.length())
+                .with(warningsAbout(delay));
+    }
+
+    /// The successor replays all WAL before its promotion. Meanwhile the other standbys replay theirs, and only then can they
+    /// connect to it and confirm its commits.
+    ///
+    /// @param successor its report from before the failover
+    private Delay delayOf(Report successor) {
+        int backend = successor.backend();
+        Duration promotion = ReplayTime.toReach(successor, report(backend).position().offset());
+        Delay confirmation =
+                confirmingStandbys(successor)
+                        .map(one -> new Delay(one.backend(), ReplayTime.toReplay(one)))
+                        .sorted(Comparator.comparing(Delay::length))
+                        .limit(confirmationsNeeded(successor))
+                        .reduce(Delay.NONE, (_, later) -> later);
+        Duration alone = promotion.plus(StandbySelection.PATIENCE);
+        if (mayCommitAlone && confirmation.length().compareTo(alone) > 0) {
+            return new Delay(backend, alone);
+        }
+        return confirmation.length().compareTo(promotion) > 0
+                ? confirmation
+                : new Delay(backend, promotion);
+    }
+
+    private static List<Forecast.Warning> warningsAbout(Delay delay) {
+        Trouble backlog =
+                new Trouble(
+                        Trouble.Code.REPLAY_BACKLOG,
+                        "its WAL replay is so far behind that it would delay a failover by more than "
+                                + LONG_REPLAY.toSeconds()
+                                + " s",
+                        "if it does not catch up, check the disks and the load of its host, or reduce the writes");
+        return delay.length().compareTo(LONG_REPLAY) > 0
+                ? List.of(new Forecast.Warning(delay.backend(), backlog))
+                : List.of();
     }
 
     private Report report(int backend) {
@@ -121,8 +176,7 @@ public final class Rehearsal {
     private void cutOff(int backend) {
         Report before = report(backend);
         // After a restart, a standby knows how much WAL it has only when it has replayed all of it.
-        boolean stuck =
-                before.receiver().activity() == Activity.BUSY && !Fitness.replaysPromptly(before);
+        boolean stuck = before.receiver().activity() == Activity.BUSY && !Fitness.replays(before);
         int source = before.has(Flag.RELOAD_FAILS) ? before.receiver().source() : Receiver.NOBODY;
         reports.put(
                 backend,
@@ -132,7 +186,7 @@ public final class Rehearsal {
 
     private void catchUp(int backend, int source) {
         Report before = report(backend);
-        if (!Fitness.replaysPromptly(before)) {
+        if (!Fitness.replays(before)) {
             succession.catchUpFailed();
             return;
         }
@@ -159,15 +213,8 @@ public final class Rehearsal {
     private String whyCommitsWouldWait(int backend) {
         Report successor = report(backend);
         String setting = successor.server().synchronousNames();
-        SynchronousStandbys required = SynchronousStandbys.of(setting);
-        long available =
-                reports.values().stream()
-                        .filter(one -> canFollow(one, successor))
-                        .filter(one -> required.includes(names.getOrDefault(one.backend(), "")))
-                        .count();
-        // With a cluster record, the new primary lowers the number of confirming standbys.
-        int needed = isManaged ? Math.min(1, required.count()) : required.count();
-        return mayCommitAlone || available >= needed
+        return mayCommitAlone
+                        || confirmingStandbys(successor).count() >= confirmationsNeeded(successor)
                 ? ""
                 : "backend "
                         + backend
@@ -175,6 +222,20 @@ public final class Rehearsal {
                         + " synchronous_standby_names = '"
                         + setting
                         + "'";
+    }
+
+    private Stream<Report> confirmingStandbys(Report successor) {
+        SynchronousStandbys required =
+                SynchronousStandbys.of(successor.server().synchronousNames());
+        return reports.values().stream()
+                .filter(one -> canFollow(one, successor))
+                .filter(one -> required.includes(names.getOrDefault(one.backend(), "")));
+    }
+
+    /// With a cluster record, the new primary lowers the number of confirming standbys.
+    private int confirmationsNeeded(Report successor) {
+        int count = SynchronousStandbys.of(successor.server().synchronousNames()).count();
+        return isManaged ? Math.min(1, count) : count;
     }
 
     private boolean canFollow(Report one, Report successor) {

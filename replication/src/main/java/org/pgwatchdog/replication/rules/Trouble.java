@@ -56,7 +56,8 @@ public record Trouble(Code code, String cause, String remedy) {
         FOREIGN_STANDBY,
         REPEATED_FAILOVERS,
         UNMANAGED_SLOT,
-        SLOT_AT_RISK
+        SLOT_AT_RISK,
+        REPLAY_BACKLOG
     }
 
     /// A trouble that only a new copy of the primary ends.

@@ -22,6 +22,9 @@ import org.pgwatchdog.daemon.status.HistoryEntry;
 /// The status document as text for people, 80 columns wide: the cluster, its nodes, its backends and the latest warnings.
 /// Members that the daemon of an older version does not send are left out.
 final class StatusText {
+    /// Any busy standby needs a moment to replay its WAL, which is not worth a line.
+    private static final long NOTICEABLE_REPLAY_MILLIS = 2_000;
+
     private static final int WIDTH = 80;
     private static final int LABEL = 10;
     private static final DateTimeFormatter TIME =
@@ -407,6 +410,13 @@ final class StatusText {
             line("Failover:", "unknown: " + orDash(forecast.obstacle()) + ".", Tone.DOUBTFUL);
         } else {
             line("Failover:", "NOT POSSIBLE: " + orDash(forecast.obstacle()) + ".", Tone.BAD);
+        }
+        if (forecast.replayMs() >= NOTICEABLE_REPLAY_MILLIS) {
+            more(
+                    "WAL replay would delay the failover by about "
+                            + AmountText.duration(forecast.replayMs())
+                            + ".",
+                    Tone.DOUBTFUL);
         }
         for (Status.Warning warning : status.additionalWarnings()) {
             line("warning", "backend " + warning.backend() + ": " + warning.cause(), Tone.DOUBTFUL);

@@ -337,6 +337,7 @@ public record Status(
             @Nullable String verdict,
             @Nullable Integer successor,
             long lossBytes,
+            long replayMs,
             boolean synchronous,
             @Nullable String obstacle,
             List<Warning> warnings) {

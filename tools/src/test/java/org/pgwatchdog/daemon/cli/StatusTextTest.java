@@ -378,6 +378,14 @@ class StatusTextTest {
     }
 
     @Test
+    void aLongReplayIsAnnouncedBelowThePrediction() {
+        assertThat(withFailover("primary", "null", "{ready:true,successor:1,replayMs:130000}"))
+                .endsWith("lost.\n          WAL replay would delay the failover by about 2 min.");
+        assertThat(withFailover("primary", "null", "{ready:true,successor:1,replayMs:900}"))
+                .endsWith("lost.");
+    }
+
+    @Test
     void anUncheckedStepPromisesNothing() {
         String failover =
                 "{ready:false,verdict:unknown,successor:1,synchronous:true,obstacle:'node 2 is silent'}";
