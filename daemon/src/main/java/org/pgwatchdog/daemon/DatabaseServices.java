@@ -116,7 +116,8 @@ final class DatabaseServices implements AutoCloseable {
         return new ManagedReplication(
                 node.settings().get(),
                 node.options().keyFile(),
-                new ManagedReplication.Node(node.snapshot(), node.peers(), records, node.notices()),
+                new ManagedReplication.Node(
+                        node.snapshot(), node.core(), node.peers(), records, node.notices()),
                 pool.bridge(),
                 pool.clients());
     }

@@ -178,6 +178,14 @@ public record DataDirectory(Path path) {
         return line(STATUS_LINE).equals(Optional.of("stopping"));
     }
 
+    /// Whether its postmaster runs and has not completed its start. The status line is written only after the shared memory.
+    boolean isStarting() throws IOException {
+        return runs()
+                && line(STATUS_LINE)
+                        .filter(status -> !status.isEmpty() && !status.equals("starting"))
+                        .isEmpty();
+    }
+
     /// The port of the server that runs, or ran last; empty if it shut down in order.
     public OptionalInt port() throws IOException {
         long port = line(PORT_LINE).map(DataDirectory::number).orElse(0L);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import org.pgwatchdog.command.CommandOutcome;
+import org.pgwatchdog.command.progress.LongStep;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,9 +23,6 @@ final class Demotion {
 
     /// The time limit for suspending all processes of the server.
     private static final Duration SUSPENSION_MAX = Duration.ofSeconds(2);
-
-    /// The time limit for the shutdown checkpoint. After it, the server is stopped without a checkpoint.
-    private static final Duration SHUTDOWN_MAX = Duration.ofSeconds(60);
 
     /// The time limit for the kernel to remove the processes after SIGKILL.
     private static final Duration KILL_MAX = Duration.ofSeconds(10);
@@ -132,7 +130,7 @@ final class Demotion {
         Future<List<String>> overrides =
                 Timeouts.begin(() -> managed ? StandbyStart.overrides(data) : List.of());
         LOG.info("shutting PostgreSQL down: backend={} {}", server.backend(), primary);
-        new Shutdown(data, primary, server::isSuspended).run(SHUTDOWN_MAX);
+        new Shutdown(data, primary, server::isSuspended).run(LongStep.STALL_LIMIT);
         if (server.isSuspended()) {
             return kill(server, primary, () -> replaced(data));
         }

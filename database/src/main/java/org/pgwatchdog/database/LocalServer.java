@@ -15,15 +15,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.command.progress.LongStep;
 
 /// One PostgreSQL server of this host, and all that can be done to it without SQL: start, stop, point at a primary, rewind,
 /// copy. Each step blocks, with a limit, and throws an [IOException] that says what went wrong. One step at a time.
 public final class LocalServer {
     /// Until it accepts connections. It goes on starting after that.
     private static final Duration START_MAX = Duration.ofSeconds(30);
-
-    /// A fast shutdown writes a checkpoint.
-    private static final Duration STOP_MAX = Duration.ofMinutes(5);
 
     private static final Duration QUESTION_MAX = Duration.ofSeconds(10);
     private static final Duration DISK_SLOW = Duration.ofMillis(500);
@@ -251,8 +249,9 @@ public final class LocalServer {
         restarting = true;
         try {
             marker.beginRestart(name);
-            Shutdown.stop(data, STOP_MAX);
+            Shutdown.stop(data, LongStep.STALL_LIMIT);
             startAsConfigured();
+            PrimaryRestart.awaitStart(data, LongStep.STALL_LIMIT);
         } finally {
             restarting = false;
         }
@@ -427,7 +426,7 @@ public final class LocalServer {
         }
         data.markStandby();
         stopNote.write(data);
-        Shutdown.stop(data, STOP_MAX);
+        Shutdown.stop(data, LongStep.STALL_LIMIT);
     }
 
     /// The `primary_conninfo` that it has after [#receiveFrom].

@@ -165,7 +165,7 @@ public final class PrimaryFence implements AutoCloseable {
     }
 
     /// Stops a primary and marks it to start as a standby. A standby is not changed, and a server that is not running
-    /// is only marked. Blocks for up to two minutes.
+    /// is only marked. Blocks as long as the shutdown makes progress.
     ///
     /// @param orderly true for a switchover: the primary shuts down cleanly, so that its standbys receive all WAL, and
     ///     it is restarted as a standby. If false, its processes are killed immediately, in whatever state they are,

@@ -39,9 +39,13 @@ record WalSenders(Map<ProcessHandle, Long> sent) {
         return List.copyOf(sent.keySet());
     }
 
+    long highestLsn() {
+        return sent.values().stream().mapToLong(Long::longValue).max().orElse(0);
+    }
+
     /// The WAL senders that have sent less than another one.
     List<ProcessHandle> lagging() {
-        long highest = sent.values().stream().mapToLong(Long::longValue).max().orElse(0);
+        long highest = highestLsn();
         return sent.entrySet().stream()
                 .filter(sender -> sender.getValue() < highest)
                 .map(Map.Entry::getKey)

@@ -7,8 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.session.testing.BusyCheckpointer;
 
 /// Real servers whose fast shutdown would never finish.
 @Tag("slow")
@@ -134,6 +136,30 @@ class ShutdownTest {
             assertThat(servers.data(0).control().isShutDown()).isFalse();
             servers.start(0);
             assertThat(servers.sql(0, COUNT)).isEqualTo("100000");
+        }
+    }
+
+    /// The checkpointer is busy for longer than the stall limit and than the limit for WAL senders.
+    @Test
+    void shutdownThatMakesProgressIsCompletedAndReachesTheStandby() throws Exception {
+        try (SocketServers servers = new SocketServers()) {
+            streamingStandby(servers, 1);
+            var shutdown =
+                    new FutureTask<>(() -> {
+                        Shutdown.stop(servers.data(0), Duration.ofSeconds(5));
+                        return true;
+                    });
+            try (var busy =
+                    new BusyCheckpointer(
+                            servers.data(0).path(), servers.sql(0, BusyCheckpointer.PID))) {
+                new Thread(shutdown).start();
+                busy.workFor(12);
+                assertThat(shutdown).isNotDone();
+            }
+
+            assertThat(shutdown).succeedsWithin(LIMIT);
+            awaitShutdownCheckpoint(servers, 1);
+            assertShutDownCleanly(servers, 0);
         }
     }
 

@@ -63,6 +63,10 @@ public interface Cluster {
     /// @return why not; empty if it is done
     Optional<String> switchOver(int successor);
 
+    /// Tells the leader's core that the shutdown of the primary is making progress, so that a switchover waits for it. Returns at
+    /// once.
+    default void shutdownProgressed(int backend) {}
+
     /// Whether the local Pgpool-II is still being changed to use the cluster's primary. Returns at once.
     default boolean isPoolBehind() {
         return false;

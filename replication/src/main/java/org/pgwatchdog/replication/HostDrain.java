@@ -22,7 +22,7 @@ final class HostDrain {
     /// The time that every Pgpool-II gets to apply the change. It pauses for a second after its previous change.
     static final Duration POOLS = Duration.ofSeconds(2);
 
-    /// How long a request waits for the requests of other hosts and for an operator's switchover.
+    /// How long a request waits for the requests of other hosts and for an operator's switchover, unless these make progress.
     private static final Duration TURN = Duration.ofSeconds(15);
 
     /// Created by `pgwatchdog-shutdown.service`. The daemon cannot ask systemd, because D-Bus is stopped early in a shutdown.
@@ -30,6 +30,7 @@ final class HostDrain {
 
     private final Cluster cluster;
     private final BooleanSupplier switching;
+    private final SwitchoverProgress progress;
     private final ReentrantLock turn = new ReentrantLock();
 
     /// A switchover that does not wait for the old primary to follow.
@@ -38,7 +39,8 @@ final class HostDrain {
     }
 
     /// @param switching whether a switchover is in progress on this node
-    HostDrain(Cluster cluster, BooleanSupplier switching) {
+    HostDrain(Cluster cluster, BooleanSupplier switching, SwitchoverProgress progress) {
+        this.progress = progress;
         this.cluster = cluster;
         this.switching = switching;
     }
@@ -77,13 +79,13 @@ final class HostDrain {
             return Reply.done(-1, "this host has no backend");
         }
         // A leader must not stop in the middle of another host's switchover.
-        boolean _ = Waits.sleep(POOLS) && Polling.until(TURN, () -> !turn.isLocked());
+        boolean _ = Waits.sleep(POOLS) && progress.await(TURN, () -> !turn.isLocked());
         return Reply.done(-1, String.join("\n", results));
     }
 
     /// Runs on the leader.
     Reply grant(int backend, Replacement replacement) throws StepFailure {
-        if (!Polling.until(TURN, () -> !switching.getAsBoolean() && turn.tryLock())) {
+        if (!progress.await(TURN, () -> !switching.getAsBoolean() && turn.tryLock())) {
             throw StepFailure.of("another switchover is in progress");
         }
         try {

@@ -60,6 +60,7 @@ public final class Replication implements AutoCloseable {
     private final FailoverLimits limits;
     private final Cluster cluster;
     private final Databases databases;
+    private final SwitchoverProgress progress;
     private final HostDrain drain;
     private final SlowServers slowServers;
     private final LagSample lagSample;
@@ -103,7 +104,8 @@ public final class Replication implements AutoCloseable {
         this.cluster = cluster;
         this.limits = limits;
         this.databases = new Databases(plan, limits, servers, cluster);
-        this.drain = new HostDrain(cluster, switching::get);
+        this.progress = new SwitchoverProgress(cluster);
+        this.drain = new HostDrain(cluster, switching::get, progress);
         this.slowServers = new SlowServers(plan, databases, cluster);
         this.lagSample = new LagSample(databases::look);
         this.crashRecoveries =
@@ -324,7 +326,7 @@ public final class Replication implements AutoCloseable {
             throw StepFailure.of("another switchover is in progress");
         }
         try {
-            return new Switchover(databases, cluster).run(successor, oldReturns);
+            return new Switchover(databases, cluster, progress).run(successor, oldReturns);
         } finally {
             switchedTo = -1;
             switching.set(false);
@@ -338,6 +340,7 @@ public final class Replication implements AutoCloseable {
         databases.records().sampleBound();
         cluster.recordApplies(databases.records().local().isInUse() && !cluster.isInMaintenance());
         ClusterView view = cluster.view();
+        watchSwitchover(view.primary());
         if (!isVacant(view)) {
             states = List.of();
             filling = null;
@@ -346,6 +349,18 @@ public final class Replication implements AutoCloseable {
             fillVacancy(view);
         } else {
             pause = WATCH_CLOSELY;
+        }
+    }
+
+    /// For a switchover that `pcp_promote_node` has requested, the report comes from [#isVacant].
+    private void watchSwitchover(int primary) {
+        if (replacing.isLocked()) {
+            progress.notePromotion();
+        } else if (primary >= 0 && cluster.leads()) {
+            if (switching.get()) {
+                CompletableFuture<Reply> _ = lookOnce(primary);
+            }
+            databases.recent(primary, STALE).ifPresent(progress::observe);
         }
     }
 

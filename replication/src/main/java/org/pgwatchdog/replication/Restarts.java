@@ -19,7 +19,7 @@ import org.pgwatchdog.session.SessionException;
 
 /// The nodes' part of a [RollingRestart]. Blocks, with a limit.
 record Restarts(Databases databases, Cluster cluster) {
-    /// How long a restarted primary may take to accept writes, and the cluster to use it again.
+    /// How long a primary that has completed its start may take to accept writes, and the cluster to use it again.
     private static final Duration RETURN = Duration.ofSeconds(60);
 
     /// The parameters that only a restart changes, without those that describe one host or one role.

@@ -18,7 +18,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
 
 /// An operator's change of the primary, on the leader: makes sure that it will be short, then has the cluster do it. Blocks.
-record Switchover(Databases databases, Cluster cluster) {
+record Switchover(Databases databases, Cluster cluster, SwitchoverProgress progress) {
     /// How long the answer waits for the old primary to follow.
     private static final Duration RETURN = Duration.ofSeconds(20);
 
@@ -63,8 +63,9 @@ record Switchover(Databases databases, Cluster cluster) {
                         evidence,
                         oldReturns);
         checkpoint(primary, evidence);
+        progress.reset();
         Optional<String> refusal = cluster.switchOver(successor);
-        if (refusal.isPresent()) {
+        if (refusal.isPresent() && !succeedsLater(old, successor)) {
             throw StepFailure.of(refusal.get());
         }
         if (!databases.look(successor).is(Report.State.PRIMARY)) {
@@ -72,6 +73,12 @@ record Switchover(Databases databases, Cluster cluster) {
                     "backend " + successor + " has not become the primary; see pgwatchdog events");
         }
         return done(old, successor, oldReturns);
+    }
+
+    /// The bridge answers every caller within a fixed time, but continues the switchover.
+    private boolean succeedsLater(int old, int successor) {
+        return progress.await(Duration.ZERO, () -> cluster.view().primary() != old)
+                && cluster.view().primary() == successor;
     }
 
     private Reply done(int old, int successor, boolean oldReturns) {

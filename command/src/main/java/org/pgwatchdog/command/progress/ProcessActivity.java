@@ -24,6 +24,15 @@ public final class ProcessActivity {
 
     /// Returns the counter of one process, or zero if it does not exist.
     public static long of(long pid) {
+        return of(pid, true);
+    }
+
+    /// Returns the counter without the CPU time, for a process that may be polling.
+    public static long ofInputAndOutput(long pid) {
+        return of(pid, false);
+    }
+
+    private static long of(long pid, boolean withCpuTime) {
         String stat = read(pid, "stat");
         // The name is in parentheses, and may contain spaces and parentheses itself.
         List<String> fields = List.of(stat.substring(stat.lastIndexOf(')') + 1).strip().split(" "));
@@ -32,7 +41,7 @@ public final class ProcessActivity {
         }
         long counter = sum(read(pid, "io"), ":");
         for (String ticks : fields.subList(FIRST_TIME, LAST_TIME + 1)) {
-            counter += Long.parseLong(ticks);
+            counter += withCpuTime ? Long.parseLong(ticks) : 0;
         }
         return fields.get(STATE).equals("D")
                 ? counter + sum(read(pid, "status"), "ctxt_switches:")

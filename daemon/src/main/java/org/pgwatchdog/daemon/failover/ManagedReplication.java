@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.access.ClientHold;
@@ -15,6 +16,7 @@ import org.pgwatchdog.bridge.engine.BackendChange;
 import org.pgwatchdog.bridge.pool.HookAccess;
 import org.pgwatchdog.bridge.pool.PoolBridge;
 import org.pgwatchdog.bridge.pool.ReplicationAccess;
+import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
@@ -50,6 +52,7 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
     /// @param snapshot the cluster as the core sees it now
     public record Node(
             Supplier<CompletableFuture<ClusterSnapshot>> snapshot,
+            Consumer<Event> core,
             PeerRequests peers,
             RecordMembers records,
             NoticeLog notices) {}

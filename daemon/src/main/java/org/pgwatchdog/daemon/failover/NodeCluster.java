@@ -19,6 +19,7 @@ import org.pgwatchdog.bridge.engine.BridgeEvent;
 import org.pgwatchdog.bridge.pool.PoolBridge;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.effect.NoticeLevel;
+import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.FailoverKind;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.model.BackendState;
@@ -357,6 +358,11 @@ final class NodeCluster implements Cluster, Nodes {
         Optional<String> refusal = refusal(bridge.switchOver(successor));
         clients.releaseWithin(refusal.isPresent() ? Duration.ZERO : POOL_HOLD);
         return refusal;
+    }
+
+    @Override
+    public void shutdownProgressed(int backend) {
+        node.core().accept(new Event.ShutdownProgressed(backend));
     }
 
     @Override

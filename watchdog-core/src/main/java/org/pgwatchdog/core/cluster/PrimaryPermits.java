@@ -27,7 +27,7 @@ import org.pgwatchdog.core.model.NodeId;
 ///
 /// A former primary is *held back* if its host prevents it from starting as a primary again.
 public final class PrimaryPermits {
-    /// How long the old primary may take to shut down cleanly in a switchover.
+    /// How long the old primary may take to shut down cleanly in a switchover, counted from its last known progress.
     private static final Duration ORDERLY_MAX = Duration.ofSeconds(60);
 
     /// How long a node may take to terminate a failed primary before the failover continues without its confirmation.
@@ -75,6 +75,9 @@ public final class PrimaryPermits {
     private boolean successorsTold;
 
     private MonotonicTime since = MonotonicTime.ZERO;
+
+    /// The time after [#since] at which the clean shutdown last made progress.
+    private long progressMillis;
 
     /// The deadline for a resumed backend to become the primary again.
     private MonotonicTime resumesUntil = MonotonicTime.ZERO;
@@ -463,6 +466,7 @@ public final class PrimaryPermits {
             replaced = old;
             noteReplaced();
             since = cluster.now();
+            progressMillis = 0;
             orderly = request.has(FailoverRequest.CONFIRMED) && reports.runsAsPrimary(old);
             cluster.lease().askSoon();
         }
@@ -474,6 +478,14 @@ public final class PrimaryPermits {
             cluster.lease().askSoon();
         }
         return replaceable;
+    }
+
+    /// Gives the old primary of a switchover more time for its shutdown. A report that arrives too late has no effect, because
+    /// the successor may have a permit by then.
+    public void shutdownProgressed(int backend) {
+        if (backend == replaced && isStopping()) {
+            progressMillis = cluster.now().since(since).toMillis();
+        }
     }
 
     private void noteReplaced() {
@@ -576,7 +588,8 @@ public final class PrimaryPermits {
 
     /// Whether the old primary of a switchover still has time to shut down cleanly.
     private boolean isStopping() {
-        return orderly && cluster.now().since(since).compareTo(ORDERLY_MAX) < 0;
+        return orderly
+                && cluster.now().since(since).compareTo(ORDERLY_MAX.plusMillis(progressMillis)) < 0;
     }
 
     private boolean isPermitOver(NodeId node) {

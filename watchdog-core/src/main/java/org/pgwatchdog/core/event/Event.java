@@ -169,6 +169,9 @@ public sealed interface Event {
     /// @param ended true if this database acknowledges no write any more, and will start as a standby
     record PrimaryEnded(int backend, boolean ended, String detail) implements Event {}
 
+    /// The shutdown of this backend, on any host, is making progress.
+    record ShutdownProgressed(int backend) implements Event {}
+
     /// The configuration was read again; it differs only in what may change at run time.
     record ConfigReloaded(WatchdogConfig config) implements Event {}
 

@@ -15,6 +15,7 @@ import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.message.FailoverResult;
 import org.pgwatchdog.core.message.NodeInfo;
+import org.pgwatchdog.core.message.PeerMessage;
 import org.pgwatchdog.core.message.PeerMessageType;
 import org.pgwatchdog.core.message.PrimaryRole;
 import org.pgwatchdog.core.model.WatchdogConfig;
@@ -129,6 +130,50 @@ final class VoteReviewTest {
 
         assertThat(Failovers.want(follower, 7, WITHDRAWAL))
                 .noneMatch(Effect.Send.class::isInstance);
+    }
+
+    @Test
+    void aPrimaryThatAnOperatorReplacesKeepsItsPermitWhileItsShutdownMakesProgress() {
+        // The leader would resign after a minute without these answers.
+        leader.happen(new Event.DeescalationEnded(leader.ticket(), true, "down"));
+        leader.happen(new Event.EscalationEnded(leader.ticket(), true, "up"));
+        assertThat(begins(vote(1, Failovers.detach(0, FailoverRequest.CONFIRMED)))).isTrue();
+        for (int i = 0; i < 3; i++) {
+            assertThat(followFor(50))
+                    .anyMatch(VoteReviewTest::permitsPrimary)
+                    .noneMatch(effect ->
+                            effect instanceof Effect.PermitPrimary && !permitsPrimary(effect));
+            leader.happen(new Event.ShutdownProgressed(0));
+        }
+        assertThat(Failovers.runs(followFor(61))).hasSize(1);
+
+        leader.happen(new Event.ShutdownProgressed(0));
+        assertThat(followFor(2))
+                .as("SAFETY: late progress renews no permit")
+                .anyMatch(Effect.PermitPrimary.class::isInstance)
+                .noneMatch(VoteReviewTest::permitsPrimary);
+    }
+
+    private List<Effect> followFor(int seconds) {
+        List<Effect> effects = new ArrayList<>();
+        int seen = 0;
+        for (int step = 0; step < seconds * 4; step++) {
+            effects.addAll(leader.pass(Duration.ofMillis(250)));
+            for (; seen < effects.size(); seen++) {
+                if (effects.get(seen) instanceof Effect.Send(var to, int id, var message)
+                        && message.type() == PeerMessageType.IAM_COORDINATOR) {
+                    effects.addAll(leader.hearInfo(id, follower(to.value())));
+                } else if (effects.get(seen)
+                        instanceof Effect.Send(var to, int id, PeerMessage.BackendStatusData _)) {
+                    effects.addAll(leader.hear(to.value(), id, PeerMessageType.ACCEPT));
+                }
+            }
+        }
+        return effects;
+    }
+
+    private static boolean permitsPrimary(Effect effect) {
+        return effect instanceof Effect.PermitPrimary(var backends, _) && backends.contains(0);
     }
 
     private static NodeInfo follower(int id) {
