@@ -17,6 +17,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.planned.HostShutdown;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.FailoverLimits;
@@ -246,10 +247,7 @@ final class Databases implements AutoCloseable {
                                     .map(String::valueOf)
                                     .collect(Collectors.joining(",")));
             case IS_LEAVING ->
-                    Optional.of(
-                            database.isLeaving() || HostDrain.isHostShuttingDown()
-                                    ? "leaving"
-                                    : "");
+                    Optional.of(database.isLeaving() || HostShutdown.hasBegun() ? "leaving" : "");
             case COUNT_FAILOVER -> {
                 // A host with several servers receives this order for each of them.
                 if (backend == Collections.min(commitProbes.keySet())) {

@@ -1,7 +1,5 @@
 package org.pgwatchdog.replication;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,9 +23,6 @@ final class HostDrain {
     /// How long a request waits for the requests of other hosts and for an operator's switchover, unless these make progress.
     private static final Duration TURN = Duration.ofSeconds(15);
 
-    /// Created by `pgwatchdog-shutdown.service`. The daemon cannot ask systemd, because D-Bus is stopped early in a shutdown.
-    private static final Path SHUTDOWN_MARKER = Path.of("/run/pgwatchdog-shutdown");
-
     private final Cluster cluster;
     private final BooleanSupplier switching;
     private final SwitchoverProgress progress;
@@ -45,15 +40,10 @@ final class HostDrain {
         this.switching = switching;
     }
 
-    /// Whether systemd is shutting this host down. That begins before the host can ask for its backends to be taken out of service.
-    static boolean isHostShuttingDown() {
-        return Files.exists(SHUTDOWN_MARKER);
-    }
-
     /// Runs on the host that shuts down. The primary comes last, so that no standby of this host succeeds it.
     ///
     /// @param leader executes a command on the leader
-    Reply request(List<Database> local, Function<Order, Reply> leader) {
+    Reply request(Order request, List<Database> local, Function<Order, Reply> leader) {
         int primary = cluster.view().primary();
         List<Database> ordered = new ArrayList<>(local);
         ordered.sort(Comparator.comparing(one -> one.member().backend() == primary));
@@ -61,7 +51,14 @@ final class HostDrain {
         for (Database database : ordered) {
             int backend = database.member().backend();
             database.setLeaving(true);
-            Reply reply = leader.apply(Order.of(Order.Kind.LEAVE, backend));
+            Reply reply =
+                    leader.apply(
+                            new Order(
+                                    Order.Kind.LEAVE,
+                                    backend,
+                                    request.other(),
+                                    "",
+                                    request.forced()));
             if (!reply.succeeded()) {
                 database.setLeaving(false);
                 cluster.tell(

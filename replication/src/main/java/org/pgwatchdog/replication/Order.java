@@ -9,7 +9,8 @@ import java.util.Objects;
 /// @param backend the backend that the command applies to; negative if none
 /// @param other a second argument, whose meaning depends on the kind; negative if none
 /// @param slot for [Kind#DROP_SLOT]
-/// @param forced for [Kind#REPLACE_PRIMARY] and [Kind#RESTART], and for maintenance mode
+/// @param forced for [Kind#REPLACE_PRIMARY] and [Kind#RESTART], and for maintenance mode. For [Kind#SWITCH_OVER],
+///     [Kind#LEAVE] and [Kind#RESTART_PRIMARY], it means that the sender has done the preparation
 public record Order(Kind kind, int backend, int other, String slot, boolean forced) {
     /// What is asked for. Their names are in packets: they stay.
     public enum Kind {
@@ -73,6 +74,11 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         TEST_COMMITS(4),
         /// To the node of each backend: a primary that was still running has been replaced.
         COUNT_FAILOVER(2),
+        /// To the leader: check the conditions of [#SWITCH_OVER], including all hosts if the request is forced. The reply has the
+        /// reports of the successor and the primary. It is busy if the sender should wait, and its text then says why.
+        CHECK_SWITCHOVER(60),
+        /// The same for [#LEAVE]. The reply has no report of the primary if no switchover is needed.
+        CHECK_LEAVE(60),
         /// Say whether the host of this backend is shutting down. The text of the reply is empty if it is not.
         IS_LEAVING(3);
 
@@ -121,6 +127,8 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         public boolean isForLeader() {
             return this == REPLACE_PRIMARY
                     || this == SWITCH_OVER
+                    || this == CHECK_SWITCHOVER
+                    || this == CHECK_LEAVE
                     || this == VACANCY
                     || this == LEAVE
                     || this == RESTART_PRIMARY;

@@ -258,12 +258,14 @@ public final class Replication implements AutoCloseable {
     /// Carries out an operator's order, or has the node do so that it is for.
     public Reply carryOut(Order order) {
         if (order.kind() == Order.Kind.LEAVE && order.backend() < 0) {
-            return drain.request(databases.local(), this::carryOut);
+            return drain.request(order, databases.local(), this::carryOut);
         }
-        if (order.kind() == Order.Kind.LIST_UNLOGGED && order.backend() < 0) {
+        boolean isForLocalPrimary =
+                order.kind() == Order.Kind.LIST_UNLOGGED || order.kind() == Order.Kind.CHECK_LEAVE;
+        if (isForLocalPrimary && order.backend() < 0) {
             int primary = cluster.view().primary();
             return databases.isHere(primary)
-                    ? databases.send(Order.of(order.kind(), primary))
+                    ? carryOut(Order.of(order.kind(), primary))
                     : Reply.done(-1, "");
         }
         if (!order.kind().isForLeader()) {
@@ -306,27 +308,41 @@ public final class Replication implements AutoCloseable {
                 return runWhileItProgresses(
                         failover(old, order.other(), order.forced(), true), old);
             }
-            if (order.kind() == Order.Kind.RESTART_PRIMARY) {
-                return new Restarts(databases, cluster).ofPrimary(order.backend());
-            }
-            return order.kind() == Order.Kind.LEAVE
-                    ? drain.grant(order.backend(), () -> switchOver(-1, false))
-                    : switchOver(order.other(), true);
+            return switch (order.kind()) {
+                case RESTART_PRIMARY ->
+                        new Restarts(databases, cluster)
+                                .ofPrimary(Switchover.prepared(order, this::carryOut).backend());
+                case LEAVE -> drain.grant(order.backend(), () -> switchOver(order));
+                case CHECK_SWITCHOVER, CHECK_LEAVE -> {
+                    requireIdleLeader();
+                    yield new SwitchoverCheck(databases, cluster, order).run();
+                }
+                default -> switchOver(order);
+            };
         } catch (StepFailure e) {
             return Reply.failed(-1, e.trouble());
         }
     }
 
-    private Reply switchOver(int successor, boolean oldReturns) throws StepFailure {
+    private void requireIdleLeader() throws StepFailure {
         if (!cluster.leads()) {
             throw StepFailure.of(
                     "a switchover needs a leader that runs pgwatchdog with manage_replication = on");
         }
+        if (switching.get()) {
+            throw StepFailure.of("another switchover is in progress");
+        }
+    }
+
+    /// A failover during the preparation is an ordinary one, so [#switching] is set only afterwards.
+    private Reply switchOver(Order request) throws StepFailure {
+        requireIdleLeader();
+        Order prepared = Switchover.prepared(request, this::carryOut);
         if (!switching.compareAndSet(false, true)) {
             throw StepFailure.of("another switchover is in progress");
         }
         try {
-            return new Switchover(databases, cluster, progress).run(successor, oldReturns);
+            return new Switchover(databases, cluster, progress).run(prepared);
         } finally {
             switchedTo = -1;
             switching.set(false);

@@ -154,8 +154,6 @@ record Restarts(Databases databases, Cluster cluster) {
         if (cluster.view().primary() != backend) {
             throw StepFailure.of("backend " + backend + " is no longer the primary");
         }
-        // Clients would otherwise wait for this work during the shutdown.
-        Reply _ = databases.send(Order.checkpoint(backend)).orThrow();
         return cluster.leadRestart(backend, () -> restartAndWait(backend));
     }
 

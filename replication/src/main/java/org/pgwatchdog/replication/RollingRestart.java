@@ -10,7 +10,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.replication.planned.CatchUp;
+import org.pgwatchdog.replication.planned.Preparation;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.RestartPlan;
@@ -19,7 +22,7 @@ import org.pgwatchdog.replication.rules.Trouble;
 /// Restarts all servers, one at a time, in the order of a [RestartPlan]. It runs in the operator's process. The nodes complete
 /// each step by themselves, so it can be interrupted and repeated at any time. Blocks. One thread.
 public final class RollingRestart {
-    /// How long a restarted standby may take to catch up.
+    /// How long a restarted standby may fail to reduce its lag, for example while its caches are empty.
     private static final Duration CATCH_UP = Duration.ofMinutes(10);
 
     private static final Duration PAUSE = Duration.ofMillis(300);
@@ -43,6 +46,7 @@ public final class RollingRestart {
     /// @param dryRun whether to stop after the checks
     public Reply run(boolean allowDifferences, boolean dryRun) {
         try {
+            awaitStreaming();
             RestartPlan plan = plan();
             if (!allowDifferences && !plan.differences().isEmpty()) {
                 throw StepFailure.of(
@@ -61,6 +65,39 @@ public final class RollingRestart {
                     : restartAll(plan, inPlace.isPresent());
         } catch (StepFailure e) {
             return Reply.failed(-1, e.trouble());
+        }
+    }
+
+    /// Waits for the standbys that are about to stream. [#plan] reports those that still do not.
+    private void awaitStreaming() {
+        List<Report> reports = backends.stream().map(id -> look(id).report()).toList();
+        int primary =
+                reports.stream()
+                        .filter(one -> one.is(Report.State.PRIMARY))
+                        .mapToInt(Report::backend)
+                        .findFirst()
+                        .orElse(-1);
+        if (primary < 0 || MaintenanceMode.isReported(reports)) {
+            return;
+        }
+        for (Report first : reports) {
+            var catchUp = new CatchUp(System::nanoTime);
+            Report standby = first;
+            while (CatchUp.isExpected(standby)
+                    && !standby.streamsFrom(primary)
+                    && !standby.isDelayedStandby()
+                    && catchUp.continues(standby, look(primary).report(), LongStep.STALL_LIMIT)
+                    && Waits.sleep(PAUSE)) {
+                standby = look(first.backend()).report();
+            }
+        }
+    }
+
+    private Order prepare(Order request) throws StepFailure {
+        try {
+            return new Preparation(node, progress, Preparation.UNHURRIED, false).prepare(request);
+        } catch (Preparation.Failure e) {
+            throw StepFailure.of("the restart has stopped at the primary: " + e.getMessage());
         }
     }
 
@@ -127,7 +164,7 @@ public final class RollingRestart {
                                 + ")");
     }
 
-    /// Clients may have filled an unlogged table or created a slot while the standbys were restarted.
+    /// Clients may have filled an unlogged table or created a slot while the standbys were restarted, or during the checkpoints.
     private boolean isSwitchoverStillHarmless(RestartPlan plan) {
         Report now = look(plan.running().backend()).report();
         Optional<String> reason =
@@ -144,10 +181,13 @@ public final class RollingRestart {
     private Reply restartAll(RestartPlan plan, boolean inPlace) throws StepFailure {
         int primary = plan.running().backend();
         restartStandbys(primary);
-        if (!inPlace && isSwitchoverStillHarmless(plan)) {
+        Optional<Order> switchover =
+                !inPlace && isSwitchoverStillHarmless(plan)
+                        ? Optional.of(prepare(Order.of(Order.Kind.SWITCH_OVER, primary)))
+                        : Optional.empty();
+        if (switchover.isPresent() && isSwitchoverStillHarmless(plan)) {
             progress.accept("restarting backend " + primary + " with a switchover");
-            int successor =
-                    node.apply(Order.of(Order.Kind.SWITCH_OVER, -1)).orThrow().report().backend();
+            int successor = node.apply(switchover.get()).orThrow().report().backend();
             awaitStandbys(successor);
             return Reply.done(
                     successor,
@@ -167,6 +207,9 @@ public final class RollingRestart {
         for (int backend : backends) {
             if (backend != primary) {
                 progress.accept("restarting backend " + backend + ", a standby");
+                // The standby stays in service during this restartpoint, which shortens its
+                // shutdown.
+                Reply _ = node.apply(Order.checkpoint(backend));
                 restart(Order.Kind.RESTART, backend);
                 awaitStandby(backend, primary);
             }
@@ -174,7 +217,7 @@ public final class RollingRestart {
     }
 
     private void restart(Order.Kind kind, int backend) throws StepFailure {
-        Reply reply = node.apply(Order.of(kind, backend));
+        Reply reply = node.apply(prepare(Order.of(kind, backend)));
         if (!reply.succeeded()) {
             throw StepFailure.of(
                     "the restart has stopped at backend " + backend + ": " + reply.failure());
@@ -192,33 +235,28 @@ public final class RollingRestart {
     /// Waits until a standby has replayed what the primary has written so far, and its node has attached it.
     private void awaitStandby(int backend, int primary) throws StepFailure {
         long goal = look(primary).report().position().offset();
-        boolean back =
-                Waits.until(
-                        CATCH_UP,
-                        _ -> PAUSE,
-                        () -> {
-                            Reply reply = look(backend);
-                            Report report = reply.report();
-                            if (!report.trouble().isNone() && !report.streamsFrom(primary)) {
-                                throw StepFailure.of(
-                                        "the restart has stopped at backend "
-                                                + backend
-                                                + ": "
-                                                + report.trouble());
-                            }
-                            return report.isDelayedStandby()
-                                    || (!reply.busy()
-                                            && report.streamsFrom(primary)
-                                            && report.server().replayed() >= goal);
-                        });
-        if (!back) {
-            throw StepFailure.of(
-                    "the restart has stopped, because backend "
-                            + backend
-                            + " has not caught up with backend "
-                            + primary
-                            + "; see pgwatchdog status");
-        }
+        var catchUp = new CatchUp(System::nanoTime);
+        Report report;
+        do {
+            Reply reply = look(backend);
+            report = reply.report();
+            if (!report.trouble().isNone() && !report.streamsFrom(primary)) {
+                throw StepFailure.of(
+                        "the restart has stopped at backend " + backend + ": " + report.trouble());
+            }
+            if (report.isDelayedStandby()
+                    || (!reply.busy()
+                            && report.streamsFrom(primary)
+                            && report.server().replayed() >= goal)) {
+                return;
+            }
+        } while (catchUp.continues(report, look(primary).report(), CATCH_UP) && Waits.sleep(PAUSE));
+        throw StepFailure.of(
+                "the restart has stopped, because backend "
+                        + backend
+                        + " has not caught up with backend "
+                        + primary
+                        + "; see pgwatchdog status");
     }
 
     private Reply look(int backend) {

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.planned.Preparation;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Evidence;
 import org.pgwatchdog.replication.rules.HostFinding;
@@ -62,6 +66,42 @@ final class SwitchoverTest {
             assertThat(trio.sh("grep -c ': CHECKPOINT' log0"))
                     .as("a checkpoint would crash a server with a full disk")
                     .isEqualTo(checkpoints);
+        }
+    }
+
+    @Test
+    void thePreparationWaitsForTheSuccessorAndYieldsToAFailover() throws Exception {
+        try (Trio trio = new Trio().form()) {
+            String startup =
+                    trio.sql(1, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'");
+            List<String> lines = new CopyOnWriteArrayList<>();
+            var preparation =
+                    new Preparation(
+                            trio.node(2)::carryOut, lines::add, Preparation.UNHURRIED, false);
+            var prepared =
+                    new FutureTask<>(
+                            () -> preparation.prepare(Order.of(Order.Kind.SWITCH_OVER, -1, 1)));
+            trio.sh("kill -STOP " + startup);
+            try {
+                trio.useUpLog(20);
+                new Thread(prepared).start();
+                trio.until("the wait for the replay", () -> !lines.isEmpty());
+            } finally {
+                trio.sh("kill -CONT " + startup);
+            }
+            Order request = prepared.get(2, TimeUnit.MINUTES);
+            assertThat(lines)
+                    .contains("waiting, because backend 1 has not caught up with the primary");
+            trio.sql(0, "INSERT INTO written VALUES (1)");
+            trio.awaitRows("1");
+
+            assertThat(trio.failOver(2).failure()).isEqualTo(Trouble.NONE);
+
+            assertThat(trio.leader().carryOut(request).failure().cause())
+                    .contains("backend 0 is no longer the primary");
+            assertThat(trio.leader().carryOut(Order.of(Order.Kind.SWITCH_OVER, -1, 0)).text())
+                    .as("to a server that is about to be attached")
+                    .startsWith("backend 0 is the primary now");
         }
     }
 

@@ -2,11 +2,14 @@ package org.pgwatchdog.daemon.cli;
 
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.daemon.client.LocalDaemon;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
@@ -16,6 +19,8 @@ import org.pgwatchdog.daemon.failover.StandaloneReplication;
 import org.pgwatchdog.daemon.wiring.UserFiles;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.planned.HostShutdown;
+import org.pgwatchdog.replication.planned.Preparation;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
 
@@ -54,7 +59,12 @@ abstract class DatabaseStep extends DaemonCommand {
         if (needless().isPresent()) {
             return print(needless().get());
         }
-        Optional<Reply> byDaemon = askDaemon();
+        Optional<Reply> byDaemon;
+        try {
+            byDaemon = askDaemon(prepared());
+        } catch (Preparation.Failure e) {
+            return print(ControlAnswer.failed(e.trouble().toString()));
+        }
         if (byDaemon.isPresent()) {
             return finish(byDaemon.get(), this::ofDaemon);
         }
@@ -68,10 +78,49 @@ abstract class DatabaseStep extends DaemonCommand {
         }
     }
 
-    /// Empty if no daemon manages replication here.
-    private Optional<Reply> askDaemon() throws IOException, BadConfiguration {
+    /// The preparation of a switchover runs in this process, so that ending the process cancels the command.
+    private Order prepared() throws IOException, BadConfiguration, Preparation.Failure {
+        boolean leaves = order().kind() == Order.Kind.LEAVE;
+        if (!leaves && order().kind() != Order.Kind.SWITCH_OVER) {
+            return order();
+        }
+        Path socket = daemon.socket();
+        boolean shutsDown = leaves && HostShutdown.hasBegun();
         try {
-            ControlAnswer answer = daemon.ask(new ControlRequest.Database(order()));
+            return new Preparation(
+                            request -> send(socket, request),
+                            line -> Terminal.printLine(commandLine().getErr(), line),
+                            shutsDown ? HostShutdown.PREPARATION_MAX : Preparation.UNHURRIED,
+                            shutsDown)
+                    .prepare(order());
+        } catch (UncheckedIOException e) {
+            if (e.getCause() instanceof ControlClient.UnreachableException) {
+                return order(); // Sending it reports why the daemon cannot be reached.
+            }
+            throw new IOException("nothing was changed: " + e.getMessage(), e);
+        }
+    }
+
+    /// Sends one request of a longer procedure. A daemon without `manage_replication` replies without a report.
+    static Reply send(Path socket, Order order) {
+        try {
+            ControlAnswer answer =
+                    ControlClient.exchange(socket, new ControlRequest.Database(order));
+            if (!answer.done()) {
+                return Reply.failed(order.backend(), answer.text());
+            }
+            return answer.data().isJsonNull()
+                    ? Reply.done(order.backend(), "")
+                    : OrderJson.reply(answer.data());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
+
+    /// Empty if no daemon manages replication here.
+    private Optional<Reply> askDaemon(Order order) throws IOException, BadConfiguration {
+        try {
+            ControlAnswer answer = daemon.ask(new ControlRequest.Database(order));
             return answer.done() && answer.data().isJsonNull()
                     ? Optional.empty()
                     : Optional.of(replyOf(answer));
@@ -118,12 +167,28 @@ abstract class DatabaseStep extends DaemonCommand {
                     ? last.busy()
                     : System.nanoTime() - heard < SILENCE_MAX.toNanos()) {
                 Thread.sleep(PAUSE);
-                last = executor.carryOut(Order.of(Order.Kind.LOOK, order().backend()));
+                last = look(executor);
                 heard = last.succeeded() ? System.nanoTime() : heard;
                 progress.show(last.progress(), Duration.ofNanos(System.nanoTime()));
             }
         }
         return print(outcome(order(), last));
+    }
+
+    /// A repair continues while the local daemon restarts, so this command waits for the daemon's return.
+    private Reply look(Executor executor)
+            throws IOException, BadConfiguration, InterruptedException {
+        TimeLimit silence = new TimeLimit(SILENCE_MAX);
+        while (true) {
+            try {
+                return executor.carryOut(Order.of(Order.Kind.LOOK, order().backend()));
+            } catch (IOException e) {
+                if (silence.spent()) {
+                    throw e;
+                }
+                Thread.sleep(PAUSE);
+            }
+        }
     }
 
     /// The result of `follow` or `copy`, judged by the last report of the backend.

@@ -7,10 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.control.ControlAnswer;
-import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
-import org.pgwatchdog.daemon.failover.OrderJson;
-import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.RollingRestart;
 import picocli.CommandLine.Command;
@@ -58,7 +55,7 @@ final class RestartCommand extends DaemonCommand {
         var restart =
                 new RollingRestart(
                         backends,
-                        order -> send(socket, order),
+                        order -> DatabaseStep.send(socket, order),
                         line -> out.format("%s%n", Terminal.harmless(line)).flush());
         try {
             Reply reply = restart.run(allowDifferences, dryRun);
@@ -69,18 +66,6 @@ final class RestartCommand extends DaemonCommand {
         } catch (UncheckedIOException e) {
             throw new IOException(
                     "the restart was interrupted, and can be repeated: " + e.getMessage(), e);
-        }
-    }
-
-    private static Reply send(Path socket, Order order) {
-        try {
-            ControlAnswer answer =
-                    ControlClient.exchange(socket, new ControlRequest.Database(order));
-            return answer.done() && !answer.data().isJsonNull()
-                    ? OrderJson.reply(answer.data())
-                    : Reply.failed(order.backend(), answer.text());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e.getMessage(), e);
         }
     }
 }
