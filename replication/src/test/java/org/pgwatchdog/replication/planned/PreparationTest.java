@@ -74,6 +74,21 @@ class PreparationTest {
     }
 
     @Test
+    void noRestartpointRemovesTheWalOfAnAbsentStandby() {
+        var absent = new Report.Slot("pgwatchdog_1", false, 1L << 30, false);
+        var streaming = new Report.Slot("pgwatchdog_1", true, 0, false);
+        assertThat(Preparation.mustKeepWal(withSlots(2), withSlots(0, absent))).isTrue();
+        assertThat(Preparation.mustKeepWal(withSlots(2, absent), withSlots(0, absent))).isFalse();
+        assertThat(Preparation.mustKeepWal(withSlots(2), withSlots(0, streaming))).isFalse();
+    }
+
+    private static Report withSlots(int backend, Report.Slot... slots) {
+        var server = new Report.Server(15, 0, Report.Receiver.NONE, "", List.of(slots));
+        Report.State state = backend == 0 ? Report.State.PRIMARY : Report.State.STANDBY;
+        return new Report(backend, state, "1", Report.NOWHERE, server, Trouble.NONE);
+    }
+
+    @Test
     void checkpointsAreRepeatedUntilOneIsShortOrNoLongerShorter() {
         Duration minute = Duration.ofMinutes(1);
         assertThat(Preparation.isWorthRepeating(minute, Duration.ofSeconds(20))).isTrue();
