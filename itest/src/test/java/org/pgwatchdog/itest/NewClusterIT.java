@@ -34,6 +34,10 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @RunsDatabases
 class NewClusterIT {
+    /// What a command prints to standard error while it waits.
+    private static final String PROGRESS =
+            "(waiting, because .*\n|backend \\d: .* running for .*\n)*";
+
     private static final String PASSWORD_FILE = "/etc/pgwatchdog/role_password";
     private static final List<Integer> ALL = List.of(0, 1, 2);
 
@@ -244,7 +248,7 @@ class NewClusterIT {
         production.makeBusy(old);
 
         assertThat(cluster.sh(2, "pgwatchdog database switchover --to 0"))
-                .startsWith("backend 0 is the primary now");
+                .containsPattern("^" + PROGRESS + "backend 0 is the primary now");
 
         write();
         cluster.awaitCluster(0);
@@ -295,7 +299,7 @@ class NewClusterIT {
         cluster.awaitStatus(status -> status.contains("pgwatchdog database copy 1"));
 
         assertThat(cluster.sh(0, "pgwatchdog database copy 1"))
-                .isEqualTo("backend 1 streams from backend 0\n");
+                .matches(PROGRESS + "backend 1 streams from backend 0\n");
 
         production.installHostFiles(1);
         cluster.awaitCluster(0);

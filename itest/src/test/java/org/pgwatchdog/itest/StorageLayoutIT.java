@@ -81,7 +81,7 @@ class StorageLayoutIT extends ProcedureScenario {
             assertThat(cluster.type(0, forBackend(id, "from a base backup of the primary, run")))
                     // A quick copy ends before its progress is printed for the first time.
                     .containsPattern(
-                            "^(backend %1$d: copied \\d+ of \\d+ MB.*\n)*backend %1$d streams from backend 0"
+                            "^(backend %1$d: copied \\d+ of \\d+ MB.*\n|backend \\d: .* running for .*\n)*backend %1$d streams from backend 0"
                                     .formatted(id));
             cluster.awaitCluster(0);
             oldFiles.put(id, cluster.sh(id, OLD_FILES));

@@ -59,6 +59,14 @@ abstract class DatabaseStep extends DaemonCommand {
         if (needless().isPresent()) {
             return print(needless().get());
         }
+        int rebuilt = order().kind().isForLeader() ? -1 : order().backend();
+        try (var _ =
+                new LongStepOutput(commandLine().getErr(), rebuilt).watching(daemon.socket())) {
+            return execute();
+        }
+    }
+
+    private int execute() throws IOException, BadConfiguration, InterruptedException {
         Optional<Reply> byDaemon;
         try {
             byDaemon = askDaemon(prepared());
@@ -169,7 +177,10 @@ abstract class DatabaseStep extends DaemonCommand {
                 Thread.sleep(PAUSE);
                 last = look(executor);
                 heard = last.succeeded() ? System.nanoTime() : heard;
-                progress.show(last.progress(), Duration.ofNanos(System.nanoTime()));
+                progress.show(
+                        last.progress(),
+                        last.report().details().measurements().steps(),
+                        Duration.ofNanos(System.nanoTime()));
             }
         }
         return print(outcome(order(), last));

@@ -2,7 +2,10 @@ package org.pgwatchdog.daemon.cli;
 
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.replication.Reply;
 
 /// Shows that a command is waiting for a standby, and prints the progress of its base backup in whole lines, so that the
@@ -15,7 +18,7 @@ final class ProgressOutput implements AutoCloseable {
 
     private final int backend;
     private final PrintWriter out;
-    private Terminal.Waiting waiting = Terminal.waiting(WAITING);
+    private final Terminal.Waiting waiting = Terminal.waiting(WAITING);
     private Reply.@Nullable Progress printed;
     private Duration printedAt = Duration.ZERO;
 
@@ -24,23 +27,30 @@ final class ProgressOutput implements AutoCloseable {
         this.out = out;
     }
 
+    /// @param steps the long steps of the backend, which give the remaining time
     /// @param now the time on any monotonic clock
-    void show(Reply.@Nullable Progress progress, Duration now) {
+    void show(Reply.@Nullable Progress progress, List<StepProgress> steps, Duration now) {
         if (progress == null || !isDue(progress, now)) {
             return;
         }
         printed = progress;
         printedAt = now;
-        waiting.close();
-        out.println(
-                "backend %d: copied %d of %d MB (%d%%)"
+        String left =
+                steps.stream()
+                        .filter(step ->
+                                step.is(LongStep.Kind.BASE_BACKUP) && step.remainingMillis() >= 0)
+                        .map(step -> AmountText.timeLeft(step.remainingMillis()))
+                        .findFirst()
+                        .orElse("");
+        Terminal.printLine(
+                out,
+                "backend %d: copied %d of %d MB (%d%%)%s"
                         .formatted(
                                 backend,
                                 progress.copiedBytes() >> 20,
                                 progress.totalBytes() >> 20,
-                                percent(progress)));
-        out.flush();
-        waiting = Terminal.waiting(WAITING);
+                                percent(progress),
+                                left));
     }
 
     private boolean isDue(Reply.Progress progress, Duration now) {

@@ -57,7 +57,7 @@ final class RestartCommand extends DaemonCommand {
                         backends,
                         order -> DatabaseStep.send(socket, order),
                         line -> out.format("%s%n", Terminal.harmless(line)).flush());
-        try {
+        try (var _ = new LongStepOutput(commandLine().getErr(), -1).watching(socket)) {
             Reply reply = restart.run(allowDifferences, dryRun);
             return print(
                     reply.succeeded()
