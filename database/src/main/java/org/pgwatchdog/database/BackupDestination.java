@@ -1,6 +1,7 @@
 package org.pgwatchdog.database;
 
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,10 +9,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.pgwatchdog.database.rebuild.NoSpaceException;
 
 /// Decides which directories of this host receive a base backup, and checks them before anything is copied.
 ///
@@ -100,6 +103,28 @@ record BackupDestination(StorageLayout old, List<Tablespace> tablespaces) {
     ///
     /// @param databaseBytes the size of the primary's databases in all tablespaces
     void checkSpace(long databaseBytes) throws IOException {
+        Optional<String> shortage = shortage(databaseBytes, Map.of());
+        if (shortage.isPresent()) {
+            throw new NoSpaceException(shortage.get() + " are free");
+        }
+    }
+
+    /// The same for the time after the old files have been deleted.
+    ///
+    /// @param freed their size, by [MountPoints#device]
+    void checkSpace(long databaseBytes, Map<Object, Long> freed) throws IOException {
+        Optional<String> shortage = shortage(databaseBytes, freed);
+        if (shortage.isPresent()) {
+            throw new IOException(shortage.get() + " would be free without the old files");
+        }
+    }
+
+    boolean hasSpace(long databaseBytes) throws IOException {
+        return shortage(databaseBytes, Map.of()).isEmpty();
+    }
+
+    private Optional<String> shortage(long databaseBytes, Map<Object, Long> freed)
+            throws IOException {
         StorageLayout layout = layout();
         Map<Object, Long> needed = new HashMap<>();
         long rest = databaseBytes;
@@ -110,16 +135,19 @@ record BackupDestination(StorageLayout old, List<Tablespace> tablespaces) {
         }
         needed.merge(MountPoints.device(layout.data()), withMargin(Math.max(0, rest)), Long::sum);
         Path wal = layout.linked().getOrDefault(StorageLayout.WAL, layout.data());
-        needed.merge(MountPoints.device(wal), Disk.RESERVE, Long::sum);
+        needed.merge(MountPoints.device(wal), Disk.RESERVE / 2, Long::sum);
         for (Path directory : layout.directories()) {
-            long bytes = needed.getOrDefault(MountPoints.device(directory), 0L);
-            long free = Files.getFileStore(directory).getUsableSpace();
+            Object device = MountPoints.device(directory);
+            FileStore store = Files.getFileStore(directory);
+            long bytes = needed.getOrDefault(device, 0L) + FreeSpace.reserve(store.getTotalSpace());
+            long free = store.getUsableSpace() + freed.getOrDefault(device, 0L);
             if (free < bytes) {
-                throw new IOException(
-                        "the base backup needs %d MB on the file system of %s, but only %d MB are free"
+                return Optional.of(
+                        "the base backup needs %d MB on the file system of %s, but only %d MB"
                                 .formatted(Math.ceilDiv(bytes, 1 << 20), directory, free >> 20));
             }
         }
+        return Optional.empty();
     }
 
     private static long withMargin(long bytes) {

@@ -5,14 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.pgwatchdog.command.files.DurableFiles;
 
-/// Replaces the database in a data directory by a base backup of the primary. The old files are never deleted: the backup
-/// is written to other directories on the same volumes, and when it is complete, the two are swapped. Blocks.
+/// Replaces the database in a data directory by a base backup of the primary. The backup is written to other directories on the
+/// same volumes, and when it is complete, the two are swapped. Blocks.
 final class BaseCopy {
     private static final String STAGED = "pgwatchdog-copy";
 
@@ -23,75 +23,81 @@ final class BaseCopy {
     private static final List<String> REQUIRED =
             List.of("postgresql.conf", "pg_hba.conf", "pg_ident.conf");
 
+    private static final String VERSION = "version";
+    private static final String DATA = "data";
+
+    private final OldDatabase replaced;
     private final DataDirectory data;
-    private final Upstream upstream;
     private final int version;
-    private final PostgresPrograms programs;
-    private final BackupDestination destination;
+    private final StorageLayout destination;
     private final StorageLayout staged;
 
-    /// Asks the primary for its tablespaces. No swap may be pending.
-    ///
     /// @param version the major version of the primary
-    BaseCopy(DataDirectory data, Upstream upstream, int version) throws IOException {
-        this.data = data;
-        this.upstream = upstream;
+    /// @param destination where the new files are after the swap
+    BaseCopy(OldDatabase replaced, int version, StorageLayout destination) throws IOException {
+        this.replaced = replaced;
+        this.data = replaced.data();
         this.version = version;
-        this.programs = PostgresPrograms.of(data, version);
-        StorageLayout old = StorageLayout.of(data.path());
-        this.destination = new BackupDestination(old, tablespaces(old));
-        this.staged = destination.layout().alongside(STAGED);
+        this.destination = destination;
+        this.staged = destination.alongside(STAGED);
     }
 
-    /// A host without tablespaces needs only the replication login. `pg_basebackup` then writes any tablespace directly to
-    /// its location, which must be empty.
-    private List<Tablespace> tablespaces(StorageLayout old) throws IOException {
-        try {
-            return Tablespace.withSizes(upstream, programs);
-        } catch (IOException e) {
-            if (Set.of(StorageLayout.WAL).containsAll(old.linked().keySet())) {
-                return List.of();
+    /// What a later process needs for [#ofNotes].
+    Map<String, String> notes() {
+        Map<String, String> notes = new TreeMap<>();
+        destination.linked().forEach((name, directory) -> notes.put(name, directory.toString()));
+        notes.put(VERSION, Integer.toString(version));
+        notes.put(DATA, destination.data().toString());
+        return notes;
+    }
+
+    static BaseCopy ofNotes(OldDatabase replaced, Map<String, String> notes) throws IOException {
+        Path real = replaced.data().realPath();
+        String version = notes.getOrDefault(VERSION, "");
+        if (!version.matches("\\d{1,4}") || !real.toString().equals(notes.get(DATA))) {
+            throw new IOException("the base backup was not begun for " + real);
+        }
+        SortedMap<String, Path> linked = new TreeMap<>();
+        notes.forEach((name, directory) -> {
+            if (name.equals(StorageLayout.WAL) || name.startsWith(StorageLayout.TABLESPACES)) {
+                linked.put(name, Path.of(directory));
             }
-            throw new IOException("could not list the primary's tablespaces: " + e.getMessage(), e);
-        }
+        });
+        return new BaseCopy(replaced, Integer.parseInt(version), new StorageLayout(real, linked));
     }
 
-    /// Takes the backup. The server may run meanwhile.
-    ///
-    /// @param databaseBytes the size of the primary's databases
-    void fetch(PgBasebackup program, long databaseBytes) throws IOException {
-        destination.prepare(version, oldVersion() == version);
-        discard();
-        destination.checkSpace(databaseBytes);
-        staged.createFor(data.path());
-        program.run(programs, upstream, destination.tablespaces(), staged);
+    StorageLayout destination() {
+        return destination;
     }
 
-    /// Frees the space of a backup that has failed. An error in doing so must not hide that failure.
-    void discardAfter(IOException failure) {
-        try {
-            discard();
-        } catch (IOException e) {
-            failure.addSuppressed(e);
-        }
+    /// The directories to which the backup is written.
+    StorageLayout staged() {
+        return staged;
     }
 
     /// Removes the backup, unless a pending swap needs it.
-    private void discard() throws IOException {
+    void remove(FileTrees trees) throws IOException {
         SwapJournal journal = new SwapJournal(data);
         if (journal.pending().isEmpty()) {
             journal.forget();
-            staged.remove();
+            trees.remove(staged);
         }
     }
 
     /// Prepares the backup for this host, and begins the swap, which [#finish] completes. The server must be stopped.
-    void beginSwap() throws IOException {
+    ///
+    /// @param resumed whether the backup may have ended long ago, while no daemon was running
+    void beginSwap(Upstream upstream, boolean resumed) throws IOException {
         DataDirectory copy = new DataDirectory(staged.data());
-        boolean sameDatabase = isSameDatabase(copy);
-        selectHostFiles(sameDatabase);
+        OldDatabase.Facts facts = replaced.facts();
+        boolean sameDatabase = replaced.isSameDatabase(copy.control().systemId());
+        selectHostFiles(facts.configured(), sameDatabase);
         if (sameDatabase) {
             ConfirmedWal.carryOver(data, copy);
+            if (resumed && lacksWalOfServer(copy)) {
+                throw new IOException(
+                        "the server has later WAL than the base backup, which is out of date");
+            }
         }
         new StartOverrides(copy).removeAll();
         boolean _ = HostFiles.write(data, copy.path(), upstream);
@@ -109,19 +115,31 @@ final class BaseCopy {
         new SwapJournal(data)
                 .begin(
                         SwapJournal.Purpose.BASE_BACKUP,
-                        new Transfer(old, kept, Transfer.Scope.DATABASE_AND_SETTINGS, oldVersion()),
                         new Transfer(
-                                staged, destination.layout(), Transfer.Scope.EVERYTHING, version));
+                                old,
+                                kept,
+                                Transfer.Scope.DATABASE_AND_SETTINGS,
+                                replaced.versionOr(version)),
+                        new Transfer(staged, destination, Transfer.Scope.EVERYTHING, version));
+    }
+
+    private boolean lacksWalOfServer(DataDirectory copy) throws IOException {
+        int timeline = Timeline.newest(copy.path());
+        return Files.isReadable(data.path().resolve(StorageLayout.WAL))
+                && new WalFiles(data).end(timeline).orElse(0)
+                        > new WalFiles(copy).end(timeline).orElse(0);
     }
 
     /// Completes the pending swap of a base backup, which an earlier process may have begun.
     ///
+    /// @param discarded whether the old database was discarded, so that nothing of it is kept
     /// @return the data directory that has the old files; empty if there were none
-    static Optional<Path> finish(DataDirectory data) throws IOException {
+    static Optional<Path> finish(DataDirectory data, boolean discarded) throws IOException {
         StorageLayout kept = new SwapJournal(data).finish().out().to();
         for (Path directory : kept.directories()) {
-            if (Files.isDirectory(directory)
-                    && !Disk.list(directory).stream().allMatch(Files::isSymbolicLink)) {
+            if (!discarded
+                    && Files.isDirectory(directory)
+                    && !Disk.allMatch(directory, Files::isSymbolicLink)) {
                 return Optional.of(kept.data());
             }
         }
@@ -137,31 +155,14 @@ final class BaseCopy {
         return new StorageLayout(now.data(), present);
     }
 
-    private int oldVersion() {
-        try {
-            return data.version();
-        } catch (IOException _) {
-            return version; // The directory is empty or damaged.
-        }
-    }
-
-    private boolean isSameDatabase(DataDirectory copy) throws IOException {
-        String systemId = copy.control().systemId();
-        try {
-            return data.control().systemId().equals(systemId);
-        } catch (IOException _) {
-            return false; // The directory is empty or damaged.
-        }
-    }
-
     /// Leaves only those host files in the backup that are to be installed. The host's own files stay in place.
     ///
     /// A host without a database gets the configuration of the source, because it may have no other. A host that gets this
     /// database for the first time gets the source's `postgresql.auto.conf`, which has the settings for replication.
-    private void selectHostFiles(boolean sameDatabase) throws IOException {
-        boolean configured = Files.exists(data.path().resolve("PG_VERSION"));
+    private void selectHostFiles(boolean configured, boolean sameDatabase) throws IOException {
         for (Path file : Disk.list(staged.data())) {
-            if (!HostFiles.isDatabase(file) && !isTakenFromSource(file, configured, sameDatabase)) {
+            if (!HostFiles.isDatabase(file)
+                    && !isTakenFromSource(file, data.path(), configured, sameDatabase)) {
                 Disk.remove(file);
             }
         }
@@ -179,7 +180,11 @@ final class BaseCopy {
         }
     }
 
-    private boolean isTakenFromSource(Path file, boolean configured, boolean sameDatabase) {
+    /// Whether a host file in a backup is installed.
+    ///
+    /// @param own the directory that has the files of this host
+    static boolean isTakenFromSource(
+            Path file, Path own, boolean configured, boolean sameDatabase) {
         String name = Disk.name(file);
         if (HostFiles.SETTINGS.contains(name)) {
             return !sameDatabase;
@@ -188,6 +193,6 @@ final class BaseCopy {
                 && !LOGS.contains(name)
                 && !name.equals(SwapJournal.FILE)
                 && !StorageLayout.staysOnVolume(file)
-                && !Files.exists(data.path().resolve(name), LinkOption.NOFOLLOW_LINKS);
+                && !Files.exists(own.resolve(name), LinkOption.NOFOLLOW_LINKS);
     }
 }

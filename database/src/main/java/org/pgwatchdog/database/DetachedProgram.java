@@ -78,6 +78,14 @@ final class DetachedProgram {
         void run() throws IOException;
     }
 
+    /// Computes a number that changes while the program makes progress.
+    interface Activity {
+        Activity OF_ALL_PROCESSES = (pid, _) -> ProcessActivity.ofTree(pid);
+
+        /// Reads the counter, given the beginning and the end of what the program has printed
+        long of(long pid, String output);
+    }
+
     private record Stored(Pending pending, ProgramShell shell, String boot) {}
 
     /// @param file the record; the names of the other files begin with its name
@@ -174,15 +182,25 @@ final class DetachedProgram {
     ///     the host was rebooted, because not even a successful program is known to have synced its files
     /// @throws ProgramContinues after [#detach], or if this thread is interrupted
     CommandOutcome await(LongStep step, Check check) throws IOException {
-        return await(step, check, _ -> false);
+        return await(step, check, Activity.OF_ALL_PROCESSES);
+    }
+
+    /// The same for a program that can be active without making progress.
+    CommandOutcome await(LongStep step, Check check, Activity activity) throws IOException {
+        return await(step, check, activity, _ -> false);
     }
 
     /// The same, but terminates the program as soon as it has printed this text.
     CommandOutcome awaitOutput(LongStep step, String text) throws IOException {
-        return await(step, () -> {}, shell -> shell.messages().contains(text));
+        return await(
+                step,
+                () -> {},
+                Activity.OF_ALL_PROCESSES,
+                shell -> shell.messages().contains(text));
     }
 
-    private CommandOutcome await(LongStep step, Check check, Predicate<ProgramShell> isEnough)
+    private CommandOutcome await(
+            LongStep step, Check check, Activity activity, Predicate<ProgramShell> isEnough)
             throws IOException {
         requireLock();
         Stored stored = required();
@@ -191,7 +209,11 @@ final class DetachedProgram {
         }
         ProgramShell shell = stored.shell();
         Watch watch = new Watch(shell, step, check);
-        step.watch(() -> ProcessActivity.ofTree(watch.pid));
+        step.watch(() ->
+                ProcessHandle.of(watch.pid).stream()
+                        .flatMap(ProcessHandle::children)
+                        .mapToLong(program -> activity.of(program.pid(), shell.messages()))
+                        .sum());
         boolean ended;
         try {
             ended = step.await(() -> isLeaving() || watch.hasEnded() || isEnough.test(shell));
@@ -242,7 +264,8 @@ final class DetachedProgram {
         return detached || Thread.currentThread().isInterrupted();
     }
 
-    private void leaveIfDetached() throws IOException {
+    /// Throws [ProgramContinues] if this process is ending.
+    void leaveIfDetached() throws IOException {
         if (isLeaving()) {
             unlock();
             throw new ProgramContinues();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import org.pgwatchdog.command.files.DurableFiles;
 
-/// A directory that holds the [HostFiles] while `pg_rewind` runs, which would overwrite or remove them. The files are
+/// A directory that holds the [HostFiles] while `pg_rewind` or a restore runs, which would overwrite or remove them. The files are
 /// renamed if possible, so they keep their owner and mode, and their size does not matter. After a crash at any point, each
 /// file is complete either here or in the data directory.
 ///
@@ -35,6 +35,11 @@ record HostFileShelter(Path data, Path directory) {
         return Files.exists(directory);
     }
 
+    /// Whether all host files are here.
+    boolean isComplete() {
+        return Files.exists(directory.resolve(COMPLETE));
+    }
+
     /// Moves the host's files out of the data directory.
     void moveIn() throws IOException {
         Disk.createDirectory(directory, data);
@@ -56,7 +61,7 @@ record HostFileShelter(Path data, Path directory) {
         if (!exists()) {
             return;
         }
-        if (Files.exists(directory.resolve(COMPLETE))) {
+        if (isComplete()) {
             for (Path file : HostFiles.in(data)) {
                 Disk.remove(file);
             }

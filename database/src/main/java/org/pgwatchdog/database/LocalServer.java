@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.database.rebuild.RebuildMethod;
+import org.pgwatchdog.database.rebuild.RebuildOptions;
+import org.pgwatchdog.database.rebuild.ServerRebuild;
 
 /// One PostgreSQL server of this host, and all that can be done to it without SQL: start, stop, point at a primary, rewind,
 /// copy. Each step blocks, with a limit, and throws an [IOException] that says what went wrong. One step at a time.
@@ -38,7 +41,7 @@ public final class LocalServer {
     private final StartOverrides overrides;
     private final SwapJournal journal;
     private final DetachedProgram program;
-    private final PgBasebackup backup = new PgBasebackup();
+    private final Rebuilder rebuilder;
     private @Nullable Reading reading;
     private volatile boolean restarting;
 
@@ -64,6 +67,13 @@ public final class LocalServer {
     /// @param backend its number in pgpool.conf
     /// @param stateDirectory keeps what must outlive this process
     public LocalServer(int backend, Path dataDirectory, Path stateDirectory) {
+        this(backend, dataDirectory, stateDirectory, RebuildOptions.DEFAULTS);
+    }
+
+    /// Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    public LocalServer(
+            int backend, Path dataDirectory, Path stateDirectory, RebuildOptions options) {
         this.name = "backend-" + backend;
         this.stateDirectory = stateDirectory;
         this.data = new DataDirectory(dataDirectory);
@@ -75,6 +85,7 @@ public final class LocalServer {
         this.overrides = new StartOverrides(data);
         this.journal = new SwapJournal(data);
         this.program = new DetachedProgram(data, stateDirectory.resolve(name + ".program"));
+        this.rebuilder = new Rebuilder(this, options);
     }
 
     public DataDirectory data() {
@@ -168,7 +179,7 @@ public final class LocalServer {
 
     /// How far the base backup of [#copy] is; empty if none is being taken. May be called during that step.
     public Optional<BackupProgress> backupProgress() {
-        return backup.progress();
+        return hasPendingCopy() ? program.progress() : Optional.empty();
     }
 
     /// Whether it was pgwatchdog that shut the server down last, in order to start it again.
@@ -198,7 +209,8 @@ public final class LocalServer {
 
     private Condition read() throws IOException {
         Optional<SwapJournal.Purpose> swap = journal.pending().map(SwapJournal.Swap::purpose);
-        if (swap.isPresent() || data.isEmpty()) {
+        rebuilder.forgetOutdatedDiscard();
+        if (swap.isPresent() || rebuilder.isDiscarded() || data.isEmpty()) {
             boolean rewinding = swap.equals(Optional.of(SwapJournal.Purpose.REWIND));
             return new Condition(
                     DataDirectory.Role.STOPPED,
@@ -569,30 +581,39 @@ public final class LocalServer {
     public Optional<Path> copy(
             Upstream upstream, int version, long bytes, BooleanSupplier stillWanted)
             throws IOException {
-        if (!Files.exists(data.path())) {
-            Disk.createDataDirectory(data.path());
+        ServerRebuild.Supervision supervision =
+                (_, _, _) -> {
+                    if (!stillWanted.getAsBoolean()) {
+                        throw new IOException("the primary has changed during the base backup");
+                    }
+                    return Optional.of(upstream);
+                };
+        try {
+            return hasPendingCopy()
+                    ? rebuilder.resume(supervision)
+                    : rebuilder.run(
+                            RebuildMethod.COPY,
+                            new ServerRebuild.Source(upstream, version, bytes),
+                            supervision);
+        } finally {
+            rebuilder.removeFailedBackup();
         }
-        if (!journal.isPending(SwapJournal.Purpose.BASE_BACKUP)) {
-            new Rewind(data, unfinished).returnFiles();
-            BaseCopy copy = new BaseCopy(data, upstream, version);
-            try {
-                copy.fetch(backup, bytes);
-                if (!stillWanted.getAsBoolean()) {
-                    throw new IOException("the primary has changed during the base backup");
-                }
-                if (data.runs()) {
-                    stop();
-                }
-                SuspendedServer.killRemnants(data);
-                copy.beginSwap();
-            } catch (IOException e) {
-                copy.discardAfter(e);
-                throw e;
-            }
-        }
-        Optional<Path> old = BaseCopy.finish(data);
+    }
+
+    /// All methods of replacing the database. Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    public ServerRebuild rebuild() {
+        return rebuilder;
+    }
+
+    /// Puts back the files that an interrupted rewind has moved away.
+    void returnRewoundFiles() throws IOException {
+        new Rewind(data, unfinished).returnFiles();
+    }
+
+    /// Removes the markers that concern a database which is gone.
+    void forgetRepairs() throws IOException {
         DurableFiles.delete(unfinished);
         DurableFiles.delete(copyOrder);
-        return old;
     }
 }

@@ -1,26 +1,19 @@
 package org.pgwatchdog.database;
 
-import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.pgwatchdog.command.CommandOutcome;
+import org.pgwatchdog.command.progress.ProcessActivity;
+import org.pgwatchdog.command.time.TimeLimit;
 
-/// Runs `pg_basebackup`, one run at a time. Any thread may ask for its progress.
+/// The arguments of `pg_basebackup`, and the evidence that one run of it makes progress.
 final class PgBasebackup {
-    private static final String PROGRAM = "pg_basebackup";
-
-    /// A source that vanishes ends it sooner.
-    private static final Duration LIMIT = Duration.ofDays(7);
+    static final String PROGRAM = "pg_basebackup";
 
     /// With a slot, the WAL streamer of `pg_basebackup` reports a flush position and so confirms commits as a synchronous
     /// standby. The slot of the standby retains the WAL instead, and `pg_basebackup` fails if a segment is missing.
@@ -33,24 +26,29 @@ final class PgBasebackup {
                     "--no-slot",
                     "--no-password",
                     "--no-clean",
+                    "--verbose",
                     "--progress");
 
-    private static final int TAIL_BYTES = 8192;
+    private final StorageLayout target;
+    private final Supplier<Future<?>> checkpoints;
+    private final TimeLimit quickCheckpoint;
+    private @Nullable Future<?> checkpoint;
 
-    /// The file to which the running program prints.
-    private volatile @Nullable Path output;
+    /// @param checkpoints requests a checkpoint on the source, which completes when it has finished or stalled
+    PgBasebackup(StorageLayout target, Supplier<Future<?>> checkpoints, Duration stallLimit) {
+        this.target = target;
+        this.checkpoints = checkpoints;
+        this.quickCheckpoint = new TimeLimit(stallLimit.dividedBy(2));
+    }
 
-    /// Writes a base backup into empty directories.
+    /// The arguments for a base backup into empty directories.
     ///
     /// @param tablespaces those of the source; `target` has a directory for each
-    void run(
-            PostgresPrograms programs,
-            Upstream source,
-            List<Tablespace> tablespaces,
-            StorageLayout target)
-            throws IOException {
+    /// @param maxRate in bytes per second; zero for no limit
+    static List<String> arguments(
+            Upstream source, List<Tablespace> tablespaces, StorageLayout target, long maxRate) {
         List<String> words = new ArrayList<>(OPTIONS);
-        String conninfo = source.conninfo() + " application_name=pg_basebackup";
+        String conninfo = source.conninfo() + " application_name=pg_basebackup_" + source.slot();
         words.addAll(List.of("-D", target.data().toString(), "-d", conninfo));
         Path wal = target.linked().get(StorageLayout.WAL);
         if (wal != null) {
@@ -60,45 +58,37 @@ final class PgBasebackup {
             Path here = Objects.requireNonNull(target.linked().get(one.link()));
             words.add("--tablespace-mapping=" + escaped(one.location()) + "=" + escaped(here));
         }
-        Path file = Files.createTempFile("pgwatchdog", ".basebackup");
-        try {
-            Disk.ownLike(file, target.data());
-            output = file;
-            CommandOutcome outcome =
-                    programs.attemptWithErrorsIn(file, PROGRAM, words, source.password(), LIMIT);
-            if (outcome instanceof CommandOutcome.Exited(int code, String printed)) {
-                outcome = new CommandOutcome.Exited(code, printed + messages(file));
-            }
-            String _ = PostgresPrograms.printed(PROGRAM, outcome);
-        } finally {
-            output = null;
-            Files.deleteIfExists(file);
+        if (maxRate > 0) {
+            words.add("--max-rate=" + (maxRate >> 10) + "k");
         }
+        return words;
     }
 
-    /// Empty unless the program runs and has begun to copy files.
-    Optional<BackupProgress> progress() {
-        return Optional.ofNullable(output).map(PgBasebackup::tail).flatMap(BackupProgress::lastIn);
+    /// A number that changes while the backup advances. The child process that streams WAL is active even if the backup hangs, so
+    /// its segments count only when nothing else remains. The final `fsync` is activity of the main process.
+    ///
+    /// @param pid the main process
+    /// @param output the end of what it has printed
+    long activity(long pid, String output) {
+        if (output.contains("waiting for background process")) {
+            return ProcessActivity.of(pid)
+                    + target.data().resolve(StorageLayout.WAL).toFile().lastModified();
+        }
+        boolean waits =
+                output.contains("waiting for checkpoint")
+                        && !output.contains("checkpoint completed");
+        return waits && isSourceCheckpointing() ? System.nanoTime() : ProcessActivity.of(pid);
+    }
+
+    /// Only the source's node can see whether a checkpoint advances. A second request waits behind that of the backup.
+    private boolean isSourceCheckpointing() {
+        if (checkpoint == null && quickCheckpoint.spent()) {
+            checkpoint = checkpoints.get();
+        }
+        return checkpoint != null && !checkpoint.isDone();
     }
 
     private static String escaped(Path directory) {
         return directory.toString().replace("=", "\\=");
-    }
-
-    private static String messages(Path file) {
-        return tail(file)
-                .lines()
-                .filter(line -> !BackupProgress.LINE.matcher(line.strip()).lookingAt())
-                .collect(Collectors.joining("\n"));
-    }
-
-    private static String tail(Path file) {
-        try (FileChannel channel = FileChannel.open(file)) {
-            channel.position(Math.max(0, channel.size() - TAIL_BYTES));
-            byte[] bytes = Channels.newInputStream(channel).readNBytes(TAIL_BYTES);
-            return new String(bytes, StandardCharsets.UTF_8);
-        } catch (IOException _) {
-            return ""; // The run has just ended. Its exit status does not depend on this file.
-        }
     }
 }

@@ -13,6 +13,7 @@ import org.pgwatchdog.command.Account;
 import org.pgwatchdog.command.CommandLine;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.CommandRunner;
+import org.pgwatchdog.command.progress.LongStep;
 
 /// PostgreSQL's own programs for one data directory, from the installation that last ran the server.
 ///
@@ -143,15 +144,10 @@ final class PostgresPrograms {
         return attempt(command(binaries.resolve(name), arguments), password, limit);
     }
 
-    /// The same with its standard error in a file, which can be read while the program runs.
-    CommandOutcome attemptWithErrorsIn(
-            Path file, String name, List<String> arguments, String password, Duration limit)
+    /// The same until the step stalls.
+    CommandOutcome attempt(String name, List<String> arguments, String password, LongStep step)
             throws IOException {
-        List<String> words =
-                new ArrayList<>(List.of("-c", "exec \"$@\" 2>>\"$0\"", file.toString()));
-        words.add(binaries.resolve(name).toString());
-        words.addAll(arguments);
-        return attempt(command(name, Path.of("/bin/sh"), words), password, limit);
+        return step.run(asOwner(commandLine(name, arguments, password)));
     }
 
     private CommandOutcome attempt(CommandLine command, String password, Duration limit) {

@@ -22,7 +22,7 @@ record StorageLayout(Path data, SortedMap<String, Path> linked) {
     static final String TABLESPACES = "pg_tblspc";
 
     /// The subdirectory for files that must stay on a volume although they are not part of the database.
-    private static final String COPIES = "pgwatchdog.copies";
+    static final String COPIES = "pgwatchdog.copies";
 
     /// `pg_basebackup` and `pg_rewind` do not copy a directory with this prefix from their source. `pg_rewind` recognizes it
     /// only below the top level, which is one reason for [#COPIES].
@@ -58,6 +58,10 @@ record StorageLayout(Path data, SortedMap<String, Path> linked) {
     /// Whether an entry of one of the directories belongs to the volume, and so is never moved or removed.
     static boolean staysOnVolume(Path entry) {
         return Disk.name(entry).equals(COPIES) || Disk.name(entry).equals(LOST_AND_FOUND);
+    }
+
+    boolean hasTablespaces() {
+        return linked.keySet().stream().anyMatch(name -> !name.equals(WAL));
     }
 
     /// All directories, beginning with the data directory.

@@ -24,9 +24,9 @@ record Transfer(StorageLayout from, StorageLayout to, Scope scope, int version) 
     private static final Set<String> COPIED = Set.of("PG_VERSION", "standby.signal");
 
     /// If this directory is a mount point, it stays in place. It has only temporary files.
-    private static final String STATISTICS = "pg_stat_tmp";
+    static final String STATISTICS = "pg_stat_tmp";
 
-    private static final Pattern WAL_FILES =
+    static final Pattern WAL_FILES =
             Pattern.compile("[0-9A-F]{8}.*|archive_status|summaries|RECOVERY.*|xlogtemp.*");
 
     /// Which entries of the data directory are moved. The names are stored in the [SwapJournal].
@@ -96,11 +96,13 @@ record Transfer(StorageLayout from, StorageLayout to, Scope scope, int version) 
     }
 
     private static void moveEntries(Path source, Path target, Pattern names) throws IOException {
-        for (Path entry : Disk.list(source)) {
-            if (names.matcher(Disk.name(entry)).matches()) {
-                Disk.move(entry, target.resolve(Disk.name(entry)));
-            }
-        }
+        Disk.forEach(
+                source,
+                entry -> {
+                    if (names.matcher(Disk.name(entry)).matches()) {
+                        Disk.move(entry, target.resolve(Disk.name(entry)));
+                    }
+                });
         DurableFiles.sync(target);
         DurableFiles.sync(source);
     }
@@ -134,7 +136,7 @@ record Transfer(StorageLayout from, StorageLayout to, Scope scope, int version) 
         DurableFiles.rename(part, link);
     }
 
-    private static void renameIfPresent(Path data, String name, String newName) throws IOException {
+    static void renameIfPresent(Path data, String name, String newName) throws IOException {
         if (Files.exists(data.resolve(name))) {
             DurableFiles.rename(data.resolve(name), data.resolve(newName));
         }

@@ -230,6 +230,10 @@ choose_role() {
         echo "pg_rewind has not finished in $data, so PostgreSQL must not start; see pgwatchdog status"
         exit 1
     fi
+    if cat "$state"/backend-*.restoring 2>/dev/null | grep -qxF "$data"; then
+        echo "the restore into $data has not been verified, so PostgreSQL must not start; see pgwatchdog status"
+        exit 1
+    fi
     if [ -e "$state/maintenance" ] && ! grep -qs '^restart ' "$state/maintenance"; then
         defer_primary_after_boot
         echo "pgwatchdog is in maintenance mode: PostgreSQL starts as it is configured"

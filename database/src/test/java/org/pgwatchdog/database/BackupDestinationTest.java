@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,6 +71,27 @@ class BackupDestinationTest {
                 .isThrownBy(() -> destination.checkSpace(2 * part))
                 .withMessageMatching(
                         "the base backup needs \\d+ MB on the file system of .*main, .*");
+    }
+
+    @Test
+    void oldFilesCountAsFreeOnlyOnTheirFileSystem() throws IOException {
+        long bytes = 2 * Files.getFileStore(home).getUsableSpace();
+
+        to().checkSpace(bytes, Map.of(MountPoints.device(data), bytes));
+        assertThatIOException()
+                .isThrownBy(() -> to().checkSpace(bytes, Map.of("another device", bytes)))
+                .withMessageEndingWith("would be free without the old files");
+    }
+
+    @Test
+    void reserveGrowsWithTheFileSystemUpToALimit() throws IOException {
+        FreeSpace.check(data, 32L << 20, 1L << 30);
+        FreeSpace.check(data, 1L << 30, 4L << 40);
+
+        assertThatIOException().isThrownBy(() -> FreeSpace.check(data, 31L << 20, 1L << 30));
+        assertThatIOException()
+                .isThrownBy(() -> FreeSpace.check(data, 900L << 20, 4L << 40))
+                .withMessage("only 900 MB were left on the file system of " + data);
     }
 
     @Test

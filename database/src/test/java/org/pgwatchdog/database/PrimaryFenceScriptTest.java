@@ -59,6 +59,13 @@ class PrimaryFenceScriptTest {
     }
 
     @Test
+    void anUnverifiedRestoreDoesNotStart() throws Exception {
+        Files.writeString(state.resolve("backend-1.restoring"), data.toRealPath() + "\n");
+
+        beforeStart(1);
+    }
+
+    @Test
     void aFormerPrimaryWithoutAPermitStartsAsAStandby() throws Exception {
         list.add(new DataDirectory(data), ServerList.Last.PRIMARY);
         permit(0);

@@ -299,12 +299,11 @@ final class Databases implements AutoCloseable {
             return supervisor.complete(
                     new Restarts(this, cluster).here(database, supervisor, order.forced()));
         }
-        boolean isOperators =
-                order.kind() == Order.Kind.REJOIN
-                        || (order.kind() == Order.Kind.COPY && isHere(order.backend()));
-        if (isOperators && supervisor.isResponsible()) {
-            supervisor.order(
-                    order.kind() == Order.Kind.COPY ? Upkeep.Order.COPY : Upkeep.Order.FOLLOW);
+        if (order.kind().isRebuild() && isHere(order.backend())) {
+            return supervisor.rebuild(RebuildRequest.of(order));
+        }
+        if (order.kind() == Order.Kind.REJOIN && supervisor.isResponsible()) {
+            supervisor.order(Upkeep.Order.FOLLOW);
             return supervisor.complete(Reply.of(database.report()));
         }
         Reply reply =

@@ -14,7 +14,7 @@ import java.util.Objects;
 public record Order(Kind kind, int backend, int other, String slot, boolean forced) {
     /// What is asked for. Their names are in packets: they stay.
     public enum Kind {
-        /// Report.
+        /// Report. If an operator's request is forced, only the server's own node may answer, because SQL does not show a rebuild.
         LOOK(3),
         /// Report, with the history of the log.
         INSPECT(5),
@@ -39,6 +39,13 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         REJOIN(5),
         /// An operator's: be replaced by a copy of the primary.
         COPY(5),
+        /// An operator's: delete the old files, and then take a base backup. This and the next two are kinds of their own, so that
+        /// an earlier release refuses them. If they are forced, commits that only this server has may be destroyed.
+        DISCARD_AND_COPY(5),
+        /// An operator's: run `replication_rebuild_command` over the old files.
+        RESTORE(5),
+        /// An operator's: delete the old files, and then run that command.
+        DISCARD_AND_RESTORE(5),
         /// An operator's, to the leader: promote a standby, the other backend if possible, in place of this one.
         REPLACE_PRIMARY(50),
         /// An operator's, to the leader: make the other backend the primary, and this one its standby.
@@ -116,6 +123,11 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         /// Whether it is a step of a failover, which only the leader may order.
         public boolean isOfFailover() {
             return compareTo(DEMOTE) >= 0 && compareTo(FOLLOW) <= 0;
+        }
+
+        /// Whether it replaces the database of a standby.
+        public boolean isRebuild() {
+            return compareTo(COPY) >= 0 && compareTo(DISCARD_AND_RESTORE) <= 0;
         }
 
         /// Whether it turns maintenance mode on or off.

@@ -268,9 +268,12 @@ public final class Replication implements AutoCloseable {
                     ? carryOut(Order.of(order.kind(), primary))
                     : Reply.done(-1, "");
         }
+        if (order.kind() == Order.Kind.LOOK && order.forced()) {
+            return databases.askNode(order);
+        }
         if (!order.kind().isForLeader()) {
             boolean isPrimary =
-                    order.kind() == Order.Kind.COPY && cluster.view().primary() == order.backend();
+                    order.kind().isRebuild() && cluster.view().primary() == order.backend();
             return isPrimary
                     ? Reply.failed(
                             order.backend(), "backend " + order.backend() + " is the primary")

@@ -44,16 +44,12 @@ final class StandbyActions {
         this.databases = databases;
         this.cluster = cluster;
         this.backend = database.member().backend();
-        this.rebuild = new Rebuild(this, database, databases);
+        this.rebuild = new Rebuild(plan, this, database, databases, cluster);
         this.rewindRepair = new RewindRepair(this, database, databases);
     }
 
-    /// Whether a copy is under way.
-    boolean isFetching() {
-        return rebuild.isFetching();
-    }
-
-    void take(Upkeep.Step step, Basis basis) throws StepFailure {
+    /// @param request how the server is rebuilt, if that is the step
+    void take(Upkeep.Step step, Basis basis, RebuildRequest request) throws StepFailure {
         switch (step) {
             case REST -> {}
             case START, START_HELD_BACK -> {
@@ -66,7 +62,7 @@ final class StandbyActions {
             }
             case FOLLOW -> follow(basis);
             case REWIND -> rewindRepair.rewind(basis);
-            case COPY -> rebuild.copy(basis);
+            case COPY -> rebuild.run(basis, request);
             case ATTACH -> setAttached(true, "follows the primary, and is attached again");
             case DETACH -> setAttached(false, "is detached until it follows the primary");
             case RESTART -> {
@@ -103,6 +99,8 @@ final class StandbyActions {
         LOG.info("resuming the repair of backend {}", backend);
         if (step == Upkeep.Step.REWIND) {
             rewindRepair.resume();
+        } else {
+            rebuild.resume();
         }
         return true;
     }

@@ -63,6 +63,9 @@ final class StandbySupervisor implements AutoCloseable {
     /// before the command asks, because a standby whose files are unchanged is attached again at once.
     private volatile String copyNotTaken = "";
 
+    /// Counts only while the operator's request is pending, so that no automatic rebuild discards files.
+    private volatile RebuildRequest requested = RebuildRequest.COPY;
+
     private Object lastSeen = "";
     private List<Trouble> toldWarnings = List.of();
 
@@ -96,6 +99,7 @@ final class StandbySupervisor implements AutoCloseable {
                 database.local()
                         .map(server ->
                                 new InheritedWal(server.data(), text -> repairs.tell(false, text)));
+        this.busy = repairs.pendingRepair().isPresent();
         this.thread = Thread.ofPlatform().daemon().name("keeper-" + backend).unstarted(this::run);
     }
 
@@ -120,6 +124,19 @@ final class StandbySupervisor implements AutoCloseable {
         ordered.set(order);
         busy = true;
         hurry();
+    }
+
+    /// Takes an operator's request for a rebuild; returns at once. If one is running, the request gets its result.
+    Reply rebuild(RebuildRequest request) {
+        if (request.method().usesCommand()
+                && database.local().filter(it -> it.rebuild().hasCommand()).isEmpty()) {
+            return Reply.failed(
+                    backend,
+                    "replication_rebuild_command is not set on host " + database.member().host());
+        }
+        requested = request;
+        order(Upkeep.Order.COPY);
+        return complete(Reply.of(database.report()));
     }
 
     /// Adds to the answer to [Order.Kind#LOOK] why an ordered base backup was not taken. Call this after [#complete].
@@ -252,7 +269,10 @@ final class StandbySupervisor implements AutoCloseable {
                 // Archiving may have taken a long time.
                 requireNoLoss(basis);
             }
-            repairs.take(step, basis);
+            repairs.take(
+                    step,
+                    basis,
+                    upkeep.order() == Upkeep.Order.COPY ? requested : RebuildRequest.COPY);
         } catch (StepFailure e) {
             result = e.trouble();
         } finally {
@@ -266,6 +286,9 @@ final class StandbySupervisor implements AutoCloseable {
         busy = true;
         try {
             if (repairs.resume(step)) {
+                if (step == Upkeep.Step.COPY) {
+                    order(Upkeep.Order.FOLLOW);
+                }
                 ended(step, Trouble.NONE);
             }
         } catch (StepFailure e) {
@@ -275,9 +298,11 @@ final class StandbySupervisor implements AutoCloseable {
         }
     }
 
-    private void ended(Upkeep.Step step, Trouble result) {
+    private synchronized void ended(Upkeep.Step step, Trouble result) {
         if (step == Upkeep.Step.COPY) {
             copyNotTaken = result.isNone() ? "" : result.toString();
+            ordered.compareAndSet(
+                    Upkeep.Order.COPY, result.isNone() ? Upkeep.Order.FOLLOW : Upkeep.Order.NONE);
         }
         if (!closed) {
             upkeep.ended(Polling.since(started), step, result);
@@ -344,11 +369,6 @@ final class StandbySupervisor implements AutoCloseable {
                                                     || cluster.isRestarting());
                     server.detachFromProgram();
                 });
-        if (repairs.isFetching()) {
-            // Ends pg_basebackup. Other programs go on: one may be starting PostgreSQL.
-            thread.interrupt();
-            boolean _ = Polling.until(CALM, () -> !thread.isAlive());
-        }
         LockSupport.unpark(thread);
     }
 }

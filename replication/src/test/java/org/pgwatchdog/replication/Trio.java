@@ -30,6 +30,7 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.database.rebuild.RebuildOptions;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.FailoverLimits;
@@ -92,6 +93,7 @@ final class Trio implements AutoCloseable {
     long slotLimit = 1L << 30;
     SlotPolicy slotPolicy = SlotPolicy.DEFAULT;
     boolean autoCopy;
+    RebuildOptions rebuild = RebuildOptions.DEFAULTS;
     FailoverLimits limits = FailoverLimits.NONE;
 
     /// Each node's copy of the cluster record. It outlasts the node, as a file would.
@@ -237,7 +239,7 @@ final class Trio implements AutoCloseable {
     }
 
     LocalServer server(int id) {
-        return new LocalServer(id, data(id), home);
+        return new LocalServer(id, data(id), home, rebuild);
     }
 
     /// The way to a server by its socket.

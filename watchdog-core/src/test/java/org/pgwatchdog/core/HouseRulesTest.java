@@ -48,11 +48,11 @@ final class HouseRulesTest {
             DiskReserve 6: the part of DurableFiles for full disks
             DivergedWal 1: a hard link, which it syncs
             EventFile 1: a log, which it syncs
+            FileTrees 1: directory trees, which are synced as a whole
             FlightRecorder 2: a log, which it syncs
             IpcSocketFile 3: a socket
             LocalServer 3: temporary files
             PermitFile 2: valid only until the next boot
-            PgBasebackup 2: temporary files
             ProcessPriority 2: a file in /proc
             ProgramShell 1: the output of a program
             RestartMark 1: a file in /run

@@ -53,6 +53,7 @@ public final class LongStep implements AutoCloseable {
         ARCHIVING,
         REWIND,
         WAL_COPY,
+        SIZING,
         BASE_BACKUP,
         RESTORE,
         DELETION;

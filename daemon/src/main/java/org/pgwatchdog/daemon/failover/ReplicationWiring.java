@@ -11,6 +11,7 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.placement.LocalServers;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.PrimaryFence;
+import org.pgwatchdog.database.rebuild.RebuildOptions;
 import org.pgwatchdog.replication.ReplicationPlan;
 import org.pgwatchdog.replication.rules.FailoverLimits;
 import org.pgwatchdog.replication.rules.SynchronousMode;
@@ -86,7 +87,8 @@ public final class ReplicationWiring {
                     new LocalServer(
                             server.backend(),
                             server.dataDirectory(),
-                            settings.control().stateDirectory()));
+                            settings.control().stateDirectory(),
+                            new RebuildOptions(settings.rebuildCommand(), settings.copyMaxRate())));
         }
         return servers;
     }

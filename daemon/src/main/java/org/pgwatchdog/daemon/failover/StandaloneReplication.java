@@ -55,7 +55,7 @@ public final class StandaloneReplication implements Cluster, AutoCloseable {
             return Reply.failed(
                     -1, "this command needs the running pgwatchdog, with manage_replication = on");
         }
-        if (order.kind() == Order.Kind.REJOIN || order.kind() == Order.Kind.COPY) {
+        if (order.kind() == Order.Kind.REJOIN || order.kind().isRebuild()) {
             List<Report> primaries =
                     backends.stream()
                             .map(id -> replication.carryOut(Order.of(Order.Kind.LOOK, id)).report())

@@ -167,6 +167,7 @@ record BridgeSection(ConfigValues configValues) {
         ReplicationSettings.judge(configValues, bridge);
         FailoverLimitSettings.judge(configValues);
         FailoverPriorities.judge(configValues);
+        RebuildSettings.judge(configValues);
         SynchronousSetting.judge(configValues);
         DatabaseCheckSetting.judge(configValues);
         PrimaryOnlySetting.judge(configValues, bridge);

@@ -23,6 +23,7 @@ final class OwnParameters {
                             AwsSection.OWN,
                             BridgeSection.OWN,
                             PrimaryOnlySetting.OWN,
+                            RebuildSettings.OWN,
                             ReplicationSettings.OWN,
                             SlotSettings.OWN,
                             SynchronousSetting.OWN,

@@ -101,6 +101,16 @@ public record WatchdogSettings(
         return values().whole(SynchronousSetting.COUNT);
     }
 
+    /// `replication_rebuild_command`; empty if it is not set.
+    public String rebuildCommand() {
+        return values().text(RebuildSettings.COMMAND).strip();
+    }
+
+    /// `replication_copy_max_rate` in bytes per second; zero for no limit.
+    public long copyMaxRate() {
+        return RebuildSettings.maxRate(values());
+    }
+
     /// `database_check_listen`; empty if it is not set, or `manage_replication` is off.
     public Optional<Endpoint> databaseCheckListen() {
         return DatabaseCheckSetting.of(values());

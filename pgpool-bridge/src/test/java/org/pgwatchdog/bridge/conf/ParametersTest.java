@@ -59,6 +59,7 @@ class ParametersTest {
                         "wd_authkey_accepted",
                         "replication_user",
                         "replication_password",
+                        "replication_rebuild_command",
                         "if_cmd_path",
                         "if_up_cmd",
                         "if_down_cmd",
@@ -153,6 +154,7 @@ class ParametersTest {
                     replication_stall_timeout | 0  | 1min  | -1   | x
                     replication_crash_recovery_timeout | 2 | 1min | 0 | x
                     backend_failover_priority0 | 0 | 1000 | -1   | 1001
+                    replication_copy_max_rate | 0  | 1GB   | -1   | fast
                     backend_weight0         | 0    | 0.5   | -1   | 1e9
                     peer_tls                | auto | Optional | on | 1
                     replication_synchronous | off  | Strict | 1   | quorum

@@ -201,7 +201,7 @@ final class DatabaseCommand extends CommandGroup {
                 "Rebuilds a standby from a base backup of the primary, and waits until it is"
                         + " streaming.",
                 "The data directory of BACKEND is REPLACED; those of the other backends are not."
-                        + " The old files are not deleted: when the backup is complete, they are"
+                        + " By default, the old files are kept: when the backup is complete, they are"
                         + " moved to a directory whose name ends in replaced-TIME. The WAL and the"
                         + " tablespaces stay on their volumes, and each volume must have room for"
                         + " the old and the new files. Progress is printed to standard error."
@@ -211,14 +211,36 @@ final class DatabaseCommand extends CommandGroup {
         @Parameters(paramLabel = "BACKEND", description = "The backend's number in pgpool.conf.")
         private int backend;
 
+        @Option(
+                names = "--discard",
+                description =
+                        "DELETE the old files first, so that the volumes need room for only one copy.")
+        private boolean discard;
+
+        @Option(
+                names = "--from-backup",
+                description =
+                        "Run replication_rebuild_command on the standby's host instead of taking a"
+                                + " base backup. This OVERWRITES the old files.")
+        private boolean fromBackup;
+
+        @Option(
+                names = "--force",
+                description =
+                        "With --discard or --from-backup, continue even if BACKEND may have commits"
+                                + " that no other server has.")
+        private boolean force;
+
         @Override
         List<String> losses(Losses known) {
-            return known.ofCopy(backend);
+            return discard || fromBackup ? known.ofDiscard(backend, force) : known.ofCopy(backend);
         }
 
         @Override
         Order order() {
-            return Order.of(Order.Kind.COPY, backend);
+            Order.Kind copy = discard ? Order.Kind.DISCARD_AND_COPY : Order.Kind.COPY;
+            Order.Kind restore = discard ? Order.Kind.DISCARD_AND_RESTORE : Order.Kind.RESTORE;
+            return new Order(fromBackup ? restore : copy, backend, -1, "", force);
         }
     }
 }

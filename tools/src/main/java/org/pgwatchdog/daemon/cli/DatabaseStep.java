@@ -192,7 +192,13 @@ abstract class DatabaseStep extends DaemonCommand {
         TimeLimit silence = new TimeLimit(SILENCE_MAX);
         while (true) {
             try {
-                return executor.carryOut(Order.of(Order.Kind.LOOK, order().backend()));
+                return executor.carryOut(
+                        new Order(
+                                Order.Kind.LOOK,
+                                order().backend(),
+                                -1,
+                                "",
+                                order().kind().isRebuild()));
             } catch (IOException e) {
                 if (silence.spent()) {
                     throw e;
@@ -211,7 +217,10 @@ abstract class DatabaseStep extends DaemonCommand {
         if (harmless && report.is(Report.State.PRIMARY)) {
             return ControlAnswer.done(name + " is the primary");
         }
-        if (harmless && order.kind() == Order.Kind.COPY && !last.text().isEmpty()) {
+        // A refusal to discard the files matters more than the problem that they still have.
+        if (order.kind().isRebuild()
+                && (harmless || order.kind() != Order.Kind.COPY)
+                && !last.text().isEmpty()) {
             return ControlAnswer.failed(name + ": " + last.text());
         }
         if (harmless && report.receiver().streams()) {
@@ -227,7 +236,7 @@ abstract class DatabaseStep extends DaemonCommand {
 
     /// The remedy of a problem often is the command that has just failed. It remains only if it says what to do first.
     private static Trouble withoutAdviceToRepeat(Order order, Trouble trouble) {
-        String command = order.kind() == Order.Kind.COPY ? "database copy" : "database follow";
+        String command = order.kind().isRebuild() ? "database copy" : "database follow";
         if (!trouble.remedy().contains(command) || trouble.code() == Trouble.Code.NEEDS_REWIND) {
             return trouble;
         }

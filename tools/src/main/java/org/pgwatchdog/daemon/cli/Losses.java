@@ -59,6 +59,20 @@ record Losses(Status status) {
                         + "; to keep them, start the server that has them and omit --force");
     }
 
+    List<String> ofDiscard(int backend, boolean forced) {
+        return managed()
+                .filter(one -> one.id() == backend && !one.isPrimary())
+                .map(_ ->
+                        "the old files of backend "
+                                + backend
+                                + " are not kept"
+                                + (forced
+                                        ? ", even if they have commits that no other server has"
+                                        : "")
+                                + "; to keep them, run the command without options")
+                .toList();
+    }
+
     /// A server that streams from the primary or has no database has no transactions of its own.
     List<String> ofCopy(int backend) {
         return managed()

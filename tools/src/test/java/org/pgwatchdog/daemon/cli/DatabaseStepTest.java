@@ -48,6 +48,17 @@ class DatabaseStepTest {
     }
 
     @Test
+    void aRefusalToDiscardIsShownInsteadOfTheServersProblem() {
+        Report report =
+                Report.of(1, Report.State.STANDBY)
+                        .with(Trouble.needsCopy(Trouble.Code.REWIND_REFUSED, 1, "diverged"));
+        Reply reply = new Reply(Trouble.NONE, "use --force", report, WalHistory.NONE, 0, false);
+
+        assertThat(DatabaseStep.outcome(Order.of(Order.Kind.DISCARD_AND_COPY, 1), reply))
+                .isEqualTo(ControlAnswer.failed("backend 1: use --force"));
+    }
+
+    @Test
     void aFailedCommandDoesNotAdviseItself() {
         Trouble empty =
                 Trouble.needsCopy(Trouble.Code.NO_DATABASE, 1, "its data directory is empty");
