@@ -12,8 +12,8 @@ import org.pgwatchdog.replication.rules.Report;
 
 /// Decides whether a failover is better than the rest of the primary's crash recovery. Pure.
 ///
-/// The duration of the recovery need not be predicted. The standbys replay their own WAL meanwhile, so waiting for them costs no
-/// time, and the server that is ready first becomes the primary.
+/// The standbys replay their own WAL during the recovery, so waiting for them costs no time, and the server that is ready first
+/// becomes the primary.
 ///
 /// @param primary the primary's last answer, with the end of the WAL in its files
 /// @param successor the standby that the forecast names
@@ -36,6 +36,10 @@ record CrashFailover(
         }
         if (ReplayTime.toReplay(successor).compareTo(REPLAY_MAX) > 0) {
             return Optional.of(successorName() + " has not replayed its WAL yet");
+        }
+        // The recovery is expected to need as long again.
+        if (forecast.replayTime().compareTo(elapsed) > 0) {
+            return Optional.of("commits on " + successorName() + " would wait for WAL replay");
         }
         return elapsed.compareTo(LOSSLESS_PERIOD) < 0
                 ? objectionToEarlyFailover()

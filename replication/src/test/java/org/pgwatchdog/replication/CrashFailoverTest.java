@@ -68,6 +68,13 @@ class CrashFailoverTest {
         assertThat(objection(late).orElseThrow()).contains("no standby answers");
     }
 
+    @Test
+    void theReplayOfTheConfirmingStandbyCountsToo() {
+        forecast = new Forecast(0, 1, 0, true, "", List.of(), false, Duration.ofSeconds(8));
+        assertThat(objection(EARLY).orElseThrow()).contains("would wait for WAL replay");
+        assertThat(objection(Duration.ofSeconds(8))).isEmpty();
+    }
+
     private void assertWaitsFiveMinutes(String reason) {
         assertThat(objection(Duration.ofSeconds(299)).orElseThrow()).contains(reason);
         assertThat(objection(Duration.ofSeconds(300))).isEmpty();
