@@ -306,19 +306,14 @@ public final class LocalServer {
         Path target = data.path().resolve("pg_wal", "RECOVERYXLOG");
         Instant written = Instant.ofEpochMilli(target.toFile().lastModified());
         return Duration.between(written, Instant.now()).abs().compareTo(limit) > 0
-                && data.postmaster()
+                && data.backgroundProcess("startup")
                         .filter(it -> StartupProcess.waitsForCommand(it, limit))
                         .isPresent();
     }
 
-    /// The process that replays its WAL; empty unless it is starting or is a standby.
-    public Optional<ProcessHandle> startupProcess() throws IOException {
-        return data.postmaster().flatMap(it -> StartupProcess.of(it).findFirst());
-    }
-
     /// Whether its replay waits for a query, by the title of its startup process.
     public boolean waitsForQuery() throws IOException {
-        return data.postmaster().filter(StartupProcess::waitsForQuery).isPresent();
+        return data.backgroundProcess("startup").filter(StartupProcess::waitsForQuery).isPresent();
     }
 
     private void start(boolean mayResume, List<String> more) throws IOException {

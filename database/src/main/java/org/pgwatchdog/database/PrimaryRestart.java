@@ -15,7 +15,8 @@ final class PrimaryRestart {
     /// @throws IOException if the start has stalled
     static void awaitStart(DataDirectory data, Duration stallLimit) throws IOException {
         try (LongStep step = LongStep.begin(data.path(), LongStep.Kind.START, stallLimit)) {
-            data.postmaster().ifPresent(postmaster -> step.watch(() -> activityOf(postmaster)));
+            data.postmaster()
+                    .ifPresent(postmaster -> step.watch(() -> activityOf(data, postmaster)));
             if (!step.await(() -> !data.isStarting())) {
                 throw new IOException(step.describeStall());
             }
@@ -23,11 +24,14 @@ final class PrimaryRestart {
     }
 
     /// Once there is a startup process, the postmaster only refuses connections.
-    private static long activityOf(Postmaster postmaster) {
-        return ProcessActivity.of(
-                StartupProcess.of(postmaster)
-                        .findFirst()
-                        .map(ProcessHandle::pid)
-                        .orElse(postmaster.pid()));
+    private static long activityOf(DataDirectory data, Postmaster postmaster) {
+        try {
+            return ProcessActivity.of(
+                    data.backgroundProcess("startup")
+                            .map(ProcessHandle::pid)
+                            .orElse(postmaster.pid()));
+        } catch (IOException _) {
+            return 0; // Files that cannot be read are no sign of progress.
+        }
     }
 }

@@ -82,11 +82,10 @@ final class StartupProbe {
         }
     }
 
-    /// The search reads the state of all processes of the host, so its result is kept.
     private long pid() throws IOException {
         if (process.filter(ProcessHandle::isAlive).isEmpty()) {
             segmentStart = 0;
-            process = server.startupProcess();
+            process = server.data().backgroundProcess("startup");
         }
         return process.orElseThrow(() -> new IOException("there is no startup process")).pid();
     }

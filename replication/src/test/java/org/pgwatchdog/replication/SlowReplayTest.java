@@ -2,6 +2,8 @@ package org.pgwatchdog.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
@@ -11,6 +13,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.pgwatchdog.command.progress.LongStep.Kind;
 import org.pgwatchdog.command.progress.StepProgress;
+import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -68,6 +71,24 @@ class SlowReplayTest {
             // Looking for more WAL twice a second is no progress.
             trio.stop(0, "fast");
             awaitStep(trio, 2, step -> step.idleMillis() > 4_000);
+        }
+    }
+
+    @Test
+    void restoreCommandHangsOnlyWhenItDeliversNoData() throws Exception {
+        String command =
+                "case %f in *.history) exit 1; esac; while sleep 0.1; do test -e hang || echo >>%p; done";
+        try (Trio trio = new Trio("restore_command = '" + command + "'")) {
+            trio.stop(1, "fast");
+            trio.sh("touch d1/standby.signal; pg_ctl -D d1 -W -l log1 start >/dev/null");
+            LocalServer server = trio.server(1);
+            Path file = trio.data(1).resolve("pg_wal/RECOVERYXLOG");
+            Duration limit = Duration.ofSeconds(4);
+
+            trio.until("six seconds of data", () -> Files.exists(file) && Files.size(file) > 60);
+            assertThat(server.waitsForArchive(limit)).isFalse();
+            trio.sh("touch d1/hang");
+            trio.until("a command that hangs", () -> server.waitsForArchive(limit));
         }
     }
 
