@@ -38,6 +38,10 @@ public final class Upkeep {
     /// How long a start may take before an operator is told, unless it still makes progress.
     private static final Duration START = Duration.ofMinutes(5);
 
+    /// How long the first checkpoint waits after a promotion. It flushes all that the server has replayed, and the first commits
+    /// would queue behind those writes. A rewind requests its own checkpoint.
+    private static final Duration BEFORE_CHECKPOINT = Duration.ofSeconds(10);
+
     /// The replay lag, in bytes, at which any standby is attached. A standby that replays quickly may lag more.
     public static final long LAG_MAX = 16 << 20;
 
@@ -494,7 +498,10 @@ public final class Upkeep {
                         ? Step.REST
                         : progress.hasStalledTooLong()
                                 ? Step.TERMINATE
-                                : own.has(Flag.CHECKPOINT_DUE) ? Step.CHECKPOINT : Step.REST;
+                                : own.has(Flag.CHECKPOINT_DUE)
+                                                && standby.isInStateFor(BEFORE_CHECKPOINT)
+                                        ? Step.CHECKPOINT
+                                        : Step.REST;
         if (step == Step.REST) {
             retries.reset();
         }

@@ -398,6 +398,14 @@ final class UpkeepTest {
     }
 
     @Test
+    void aNewPrimaryServesClientsBeforeItsFirstCheckpoint() {
+        view = view(1, 0, 1);
+        Report promoted = flagged(Flag.CHECKPOINT_DUE, primary(1, 3, 300));
+        assertThat(during(10, promoted)).isEmpty();
+        assertThat(during(1, promoted)).containsExactly(Step.CHECKPOINT);
+    }
+
+    @Test
     void aStandbyThatIsWellAsksEachPrimaryOnce() {
         view = view(0, 0, 1);
         assertThat(upkeep.needsPrimary(view, WELL)).isTrue();
