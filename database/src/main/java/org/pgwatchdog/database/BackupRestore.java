@@ -63,6 +63,14 @@ final class BackupRestore {
             throw new IOException(PARAMETER + " is not set");
         }
         Transfer.checkMovable(data.path());
+        data.removeEmptyLostAndFound();
+        List<Path> foreign = StorageLayout.of(data.path()).foreignLostAndFound();
+        if (!foreign.isEmpty()) {
+            throw new IOException(
+                    "the restore could fail on "
+                            + foreign.getFirst()
+                            + "; move the files in it away");
+        }
         for (Path directory : data.directories()) {
             Path copies = directory.resolve(StorageLayout.COPIES);
             if (Files.exists(copies) && !Disk.list(copies).isEmpty()) {

@@ -124,13 +124,22 @@ record StorageLayout(Path data, SortedMap<String, Path> linked) {
 
     /// Removes each `lost+found` that is empty and belongs to another user than the data directory.
     void removeEmptyLostAndFound() throws IOException {
+        for (Path found : foreignLostAndFound()) {
+            removeIfEmpty(found);
+        }
+    }
+
+    /// The directories `lost+found` that do not belong to the user of PostgreSQL.
+    List<Path> foreignLostAndFound() throws IOException {
+        List<Path> foreign = new ArrayList<>();
         for (Path directory : directories()) {
             Path found = directory.resolve(LOST_AND_FOUND);
             if (Files.isDirectory(found, LinkOption.NOFOLLOW_LINKS)
                     && !Files.getOwner(found).equals(Files.getOwner(data))) {
-                removeIfEmpty(found);
+                foreign.add(found);
             }
         }
+        return foreign;
     }
 
     private static void removeIfEmpty(Path directory) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -97,6 +98,11 @@ class RebuildTest {
             trio.useUpLog(3);
             trio.stop(1, "fast");
             trio.sh("mv d1/pg_wal wal1; ln -s $PWD/wal1 d1/pg_wal; ln d1/base/1/1259 unchanged");
+            // Only root can read this directory of a mounted volume.
+            Files.createDirectory(
+                    trio.data(1).resolve("pg_wal/lost+found"),
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwx------")));
             HostFileSamples.create(trio, 1);
             String hostFiles = HostFileSamples.describe(trio, 1);
             restart(trio, 1, new RebuildOptions("cd \"$PGDATA/..\" && . ./restore", 0));
