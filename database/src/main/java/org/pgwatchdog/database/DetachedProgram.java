@@ -27,6 +27,7 @@ import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.progress.ProcessActivity;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.database.rebuild.ProgramContinues;
 
 /// Runs the long programs of a server's repair, one at a time, so that they outlive this process.
 ///

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.time.Waits;
+import org.pgwatchdog.database.rebuild.ProgramContinues;
 import org.pgwatchdog.database.rebuild.RebuildMethod;
 import org.pgwatchdog.database.rebuild.RebuildOptions;
 import org.pgwatchdog.database.rebuild.ServerRebuild;

@@ -18,6 +18,7 @@ import org.pgwatchdog.command.Account;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.database.DetachedProgram.Purpose;
+import org.pgwatchdog.database.rebuild.ProgramContinues;
 
 /// Each object stands for one process of the daemon.
 class DetachedProgramTest {

@@ -3,10 +3,10 @@ package org.pgwatchdog.replication;
 import java.io.IOException;
 import org.pgwatchdog.database.DivergedWal;
 import org.pgwatchdog.database.LocalServer;
-import org.pgwatchdog.database.ProgramContinues;
 import org.pgwatchdog.database.RewindRefusal;
 import org.pgwatchdog.database.Rewinder;
 import org.pgwatchdog.database.Upstream;
+import org.pgwatchdog.database.rebuild.ProgramContinues;
 import org.pgwatchdog.replication.StandbyActions.Basis;
 import org.pgwatchdog.replication.rules.Trouble;
 

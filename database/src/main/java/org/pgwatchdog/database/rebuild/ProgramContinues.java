@@ -1,4 +1,4 @@
-package org.pgwatchdog.database;
+package org.pgwatchdog.database.rebuild;
 
 import java.io.IOException;
 import java.io.Serial;
@@ -7,7 +7,7 @@ import java.io.Serial;
 public final class ProgramContinues extends IOException {
     @Serial private static final long serialVersionUID = 1L;
 
-    ProgramContinues() {
+    public ProgramContinues() {
         super(
                 "the repair continues in the background, and another pgwatchdog process completes it");
     }
