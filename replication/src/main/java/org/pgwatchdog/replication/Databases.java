@@ -317,7 +317,7 @@ final class Databases implements AutoCloseable {
                                         + order.other()
                                         + " lacks");
         if (order.kind() == Order.Kind.LOOK) {
-            reply = supervisor.withResultOfCopy(reply);
+            reply = supervisor.withResultOfCopy(reply, order.forced());
         }
         if (order.kind() == Order.Kind.FOLLOW) {
             supervisor.hurry();

@@ -63,6 +63,9 @@ final class StandbySupervisor implements AutoCloseable {
     /// before the command asks, because a standby whose files are unchanged is attached again at once.
     private volatile String copyNotTaken = "";
 
+    /// Whether this process has accepted or completed a rebuild. A request whose program has not started is lost in a restart.
+    private volatile boolean knowsRebuild;
+
     /// Counts only while the operator's request is pending, so that no automatic rebuild discards files.
     private volatile RebuildRequest requested = RebuildRequest.COPY;
 
@@ -121,6 +124,9 @@ final class StandbySupervisor implements AutoCloseable {
     synchronized void order(Upkeep.Order order) {
         database.setLeaving(false);
         copyNotTaken = order == Upkeep.Order.COPY ? NOT_BEGUN : "";
+        if (order == Upkeep.Order.COPY) {
+            knowsRebuild = true;
+        }
         ordered.set(order);
         busy = true;
         hurry();
@@ -140,8 +146,14 @@ final class StandbySupervisor implements AutoCloseable {
     }
 
     /// Adds to the answer to [Order.Kind#LOOK] why an ordered base backup was not taken. Call this after [#complete].
-    Reply withResultOfCopy(Reply reply) {
-        return reply.busy() ? reply : reply.withText(copyNotTaken);
+    ///
+    /// @param awaitsRebuild whether the sender has requested a rebuild
+    Reply withResultOfCopy(Reply reply, boolean awaitsRebuild) {
+        String text =
+                awaitsRebuild && !knowsRebuild
+                        ? "pgwatchdog was restarted on its host, so the rebuild may not have begun; see pgwatchdog events"
+                        : copyNotTaken;
+        return reply.busy() ? reply : reply.withText(text);
     }
 
     /// Adds what only the supervisor knows.
@@ -301,6 +313,7 @@ final class StandbySupervisor implements AutoCloseable {
     private synchronized void ended(Upkeep.Step step, Trouble result) {
         if (step == Upkeep.Step.COPY) {
             copyNotTaken = result.isNone() ? "" : result.toString();
+            knowsRebuild = true;
             ordered.compareAndSet(
                     Upkeep.Order.COPY, result.isNone() ? Upkeep.Order.FOLLOW : Upkeep.Order.NONE);
         }

@@ -106,6 +106,9 @@ class RebuildTest {
             HostFileSamples.create(trio, 1);
             String hostFiles = HostFileSamples.describe(trio, 1);
             restart(trio, 1, new RebuildOptions("cd \"$PGDATA/..\" && . ./restore", 0));
+            assertThat(look(trio, 1).text())
+                    .as("what a command learns if its request was lost in the restart")
+                    .contains("the rebuild may not have begun");
 
             script(
                     trio,
