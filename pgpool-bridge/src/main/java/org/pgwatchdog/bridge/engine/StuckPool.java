@@ -13,7 +13,8 @@ import org.pgwatchdog.core.model.MonotonicTime;
 /// still takes connections, no client can write until it answers. Resetting pgpool's connections to that backend ends it.
 ///
 /// If the pool detaches its primary in the middle of the worker's round, the worker takes the first standby for the primary, gets
-/// an error, and sleeps for `sr_check_period` with that lock (native `do_query`). So it is woken.
+/// an error, and sleeps for `sr_check_period` with that lock (native `do_query`). So it is woken. The same error occurs if the
+/// former primary already runs as a standby when its successor is attached.
 ///
 /// A child that was connecting to a silent host goes on trying after the backend is detached, and its client waits (native
 /// `connect_with_timeout`). So such attempts are ended as soon as the pool has detached a backend, and the worker's
@@ -50,10 +51,19 @@ final class StuckPool {
                 && state.settings().streaming()) {
             state.act(new BridgeAction.EndSessions(before.primary()));
         }
-        if (detached.contains(now.primary()) && state.settings().streaming()) {
+        int successor = state.backends().primary();
+        boolean keepsFormerPrimary =
+                successor >= 0
+                        && now.isAttached(successor)
+                        && now.primary() >= 0
+                        && now.primary() != successor;
+        boolean searchBegins =
+                detached.contains(now.primary())
+                        || (keepsFormerPrimary && !before.isAttached(successor));
+        if (searchBegins && state.settings().streaming()) {
             nextWaking = state.now();
             lastWaking = state.now().plus(EngineLimits.STUCK_POOL);
-        } else if (now.primary() < 0 || now.isAttached(now.primary())) {
+        } else if (now.primary() < 0 || (now.isAttached(now.primary()) && !keepsFormerPrimary)) {
             nextWaking = MonotonicTime.NEVER;
         }
     }

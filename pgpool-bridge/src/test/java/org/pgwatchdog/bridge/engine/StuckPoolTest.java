@@ -127,6 +127,23 @@ final class StuckPoolTest {
         assertThat(run.all(BridgeAction.WakeWorker.class)).isEmpty();
     }
 
+    /// Its query fails if the former primary has already restarted as a standby.
+    @Test
+    void theWorkerIsWokenWhileThePoolKeepsTheFormerPrimaryBesideItsSuccessor() {
+        run.follows("uuu", 0);
+        run.seen("add", 0);
+        run.bookHeard("duu", 1);
+        run.seen("aad", 0);
+        run.seen("aad", 0);
+        run.pass(EngineLimits.WAKE_WORKER);
+        assertThat(run.all(BridgeAction.WakeWorker.class)).hasSize(2);
+
+        run.forget();
+        run.seen("aad", 1);
+        run.pass(Duration.ofMinutes(5));
+        assertThat(run.all(BridgeAction.WakeWorker.class)).isEmpty();
+    }
+
     @Test
     void theWorkerIsLeftAloneWhenThePoolHasItsPrimary() {
         run.follows("uuu", 0);
