@@ -10,6 +10,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.pgwatchdog.itest.comparison.Writers.Commit;
 import org.pgwatchdog.itest.net.Await;
+import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Netns;
 
 /// Causes one fault on a healthy cluster while [Writers] use the virtual IP, measures what they see, and repairs the fault.
@@ -23,6 +24,8 @@ record Faults(Site site, int primary) {
 
     /// After this time without a new primary, the cluster is considered to need an operator.
     private static final Duration FAILOVER_MAX = Duration.ofMinutes(2);
+
+    private static final int PSQL_CONNECTION_LOST = 2;
 
     List<Double> hostOff() {
         return failover(() -> site.powerOff(primary));
@@ -51,11 +54,10 @@ record Faults(Site site, int primary) {
         double seconds;
         try (Writers writers = steadyWriters(site.network().vip())) {
             long begin = System.nanoTime();
-            String output =
-                    site.sql(primary, "postgres", "COPY (SELECT) TO PROGRAM 'kill -KILL $PPID'")
-                            .output();
-            if (!output.contains("server closed the connection")) {
-                throw new IllegalStateException("the backend was not killed: " + output);
+            Command psql =
+                    site.sql(primary, "postgres", "COPY (SELECT) TO PROGRAM 'kill -KILL $PPID'");
+            if (psql.exit() != PSQL_CONNECTION_LOST) {
+                throw new IllegalStateException("the backend was not killed: " + psql);
             }
             long terminated = System.nanoTime() + Duration.ofSeconds(1).toNanos();
             seconds = pauseUntil(commit -> commit.time() - terminated > 0, writers, begin);
