@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.progress.LongStep;
-import org.pgwatchdog.database.rebuild.ProgramContinues;
 import org.pgwatchdog.database.rebuild.RebuildMethod;
 import org.pgwatchdog.database.rebuild.RebuildOptions;
 import org.pgwatchdog.database.rebuild.ServerRebuild;
