@@ -9,59 +9,81 @@ record AwsSection(ConfigValues configValues) {
     static final String DNS_NAME = "(?=.{1,254}$)([A-Za-z0-9_-]{1,63}\\.)+[A-Za-z0-9-]{1,63}\\.?";
 
     /// The parameters that only pgwatchdog has.
-    static final List<Parameter> OWN =
+    static final List<OwnParameter> OWN =
             List.of(
                     Parameter.matching(
-                            "aws_region", "[a-z]{2,4}(-[a-z]+)+-[0-9]{1,2}", "such as us-east-1"),
-                    endpoint("aws_endpoint_url_ec2"),
-                    endpoint("aws_endpoint_url_route53"),
-                    endpoint("aws_endpoint_url_imds"),
-                    endpoint("aws_endpoint_url_sts"),
-                    endpoint("aws_endpoint_url_s3"),
+                                    "aws_region",
+                                    "[a-z]{2,4}(-[a-z]+)+-[0-9]{1,2}",
+                                    "such as us-east-1")
+                            .clusterWide(),
+                    endpoint("aws_endpoint_url_ec2").clusterWide(),
+                    endpoint("aws_endpoint_url_route53").clusterWide(),
+                    endpoint("aws_endpoint_url_imds").perHost(),
+                    endpoint("aws_endpoint_url_sts").clusterWide(),
+                    endpoint("aws_endpoint_url_s3").clusterWide(),
                     Parameter.matching(
-                            "aws_profile", "[^\\[\\]\\s]{1,128}", "the name of a profile"),
+                                    "aws_profile", "[^\\[\\]\\s]{1,128}", "the name of a profile")
+                            .perHost(),
                     Parameter.shaped(
-                            "aws_route_table_ids",
-                            Validators.listOf(',', id -> id.matches("rtb-[0-9a-f]{8,17}")),
-                            "rtb-… ids separated by commas"),
-                    Parameter.matching("aws_vpc_id", "vpc-[0-9a-f]{8,17}", "vpc-…"),
+                                    "aws_route_table_ids",
+                                    Validators.listOf(',', id -> id.matches("rtb-[0-9a-f]{8,17}")),
+                                    "rtb-… ids separated by commas")
+                            .clusterWide(),
+                    Parameter.matching("aws_vpc_id", "vpc-[0-9a-f]{8,17}", "vpc-…").clusterWide(),
                     Parameter.matching(
-                            "aws_route_table_tag", "[^=,]{1,128}=[^,]{0,256}", "a tag, key=value"),
-                    Parameter.matching("aws_network_interface_id", "eni-[0-9a-f]{8,17}", "eni-…"),
-                    Parameter.flag("aws_create_missing_route", false),
-                    Parameter.flag("aws_delete_route_on_release", false),
-                    Parameter.flag("aws_fix_source_dest_check", false),
-                    Parameter.matching("aws_eip_allocation_id", ALLOCATION_ID, "eipalloc-…"),
-                    Parameter.shaped("aws_eip_private_ip", Validators::isIpv4, "an IPv4 address"),
+                                    "aws_route_table_tag",
+                                    "[^=,]{1,128}=[^,]{0,256}",
+                                    "a tag, key=value")
+                            .clusterWide(),
+                    Parameter.matching("aws_network_interface_id", "eni-[0-9a-f]{8,17}", "eni-…")
+                            .perHost(),
+                    Parameter.flag("aws_create_missing_route", false).clusterWide(),
+                    Parameter.flag("aws_delete_route_on_release", false).clusterWide(),
+                    Parameter.flag("aws_fix_source_dest_check", false).clusterWide(),
+                    Parameter.matching("aws_eip_allocation_id", ALLOCATION_ID, "eipalloc-…")
+                            .clusterWide(),
+                    Parameter.shaped("aws_eip_private_ip", Validators::isIpv4, "an IPv4 address")
+                            .perHost(),
                     Parameter.matching(
-                            "aws_availability_zone",
-                            "[a-z]{2,4}(-[a-z0-9]+)+-[0-9]{1,2}[a-z]|[a-z]{2,4}[0-9]-az[0-9]{1,2}",
-                            "a zone's name or id, such as us-east-1a or use1-az1"),
-                    Parameter.flag("aws_az_check", false),
-                    Parameter.flag("aws_interruption_check", true),
-                    Parameter.limitedTime("aws_api_timeout", Duration.ofMillis(100), "5s"),
-                    Parameter.choice("aws_on_api_error", "warn", "fail").appliedByReload(),
-                    role("aws_role_arn"),
-                    role("aws_route53_role_arn"),
-                    externalId("aws_role_external_id"),
-                    externalId("aws_route53_role_external_id"),
+                                    "aws_availability_zone",
+                                    "[a-z]{2,4}(-[a-z0-9]+)+-[0-9]{1,2}[a-z]|[a-z]{2,4}[0-9]-az[0-9]{1,2}",
+                                    "a zone's name or id, such as us-east-1a or use1-az1")
+                            .perHost(),
+                    Parameter.flag("aws_az_check", false).clusterWide(),
+                    Parameter.flag("aws_interruption_check", true).clusterWide(),
+                    Parameter.limitedTime("aws_api_timeout", Duration.ofMillis(100), "5s")
+                            .clusterWide(),
+                    Parameter.choice("aws_on_api_error", "warn", "fail")
+                            .appliedByReload()
+                            .clusterWide(),
+                    role("aws_role_arn").clusterWide(),
+                    role("aws_route53_role_arn").clusterWide(),
+                    externalId("aws_role_external_id").clusterWide(),
+                    externalId("aws_route53_role_external_id").clusterWide(),
                     Parameter.matching(
-                            "aws_route53_zone_id", "Z[0-9A-Z]{5,31}", "the hosted zone's id, Z…"),
-                    Parameter.matching("aws_route53_record", DNS_NAME, "a full DNS name"),
+                                    "aws_route53_zone_id",
+                                    "Z[0-9A-Z]{5,31}",
+                                    "the hosted zone's id, Z…")
+                            .clusterWide(),
+                    Parameter.matching("aws_route53_record", DNS_NAME, "a full DNS name")
+                            .clusterWide(),
                     Parameter.of(
-                            "aws_route53_ttl",
-                            new Kind.Time(Duration.ZERO, Duration.ofDays(7), "s", false),
-                            "10s"),
+                                    "aws_route53_ttl",
+                                    new Kind.Time(Duration.ZERO, Duration.ofDays(7), "s", false),
+                                    "10s")
+                            .clusterWide(),
                     Parameter.shaped(
-                            "aws_route53_address",
-                            Validators::isAddress,
-                            "an IPv4 or IPv6 address"),
-                    Parameter.flag("aws_route53_delete_on_release", false),
-                    Parameter.flag("aws_route53_compare_and_swap", false),
+                                    "aws_route53_address",
+                                    Validators::isAddress,
+                                    "an IPv4 or IPv6 address")
+                            .perHost(),
+                    Parameter.flag("aws_route53_delete_on_release", false).clusterWide(),
+                    Parameter.flag("aws_route53_compare_and_swap", false).clusterWide(),
                     Parameter.shaped(
-                            "aws_route53_resolver",
-                            text -> Validators.nameServer(text).isPresent(),
-                            "an IPv4 or [IPv6] address of a name server, with :port if not 53"));
+                                    "aws_route53_resolver",
+                                    text -> Validators.nameServer(text).isPresent(),
+                                    "an IPv4 or [IPv6] address of a name server, with :port if not 53")
+                            .perHost());
 
     AwsSettings aws() {
         return new AwsSettings(

@@ -53,28 +53,36 @@ record BridgeSection(ConfigValues configValues) {
                     Parameter.seconds("recovery_timeout", "90s").appliedByReload());
 
     /// The parameters that only pgwatchdog has.
-    static final List<Parameter> OWN =
+    static final List<OwnParameter> OWN =
             List.of(
-                    Parameter.choice("bridge_mode", "relay", "off", "managed"),
-                    Parameter.flag(FOLLOWS_PRIMARY, false).appliedByReload(),
-                    Parameter.flag(FENCING, false),
+                    Parameter.choice("bridge_mode", "relay", "off", "managed").clusterWide(),
+                    Parameter.flag(FOLLOWS_PRIMARY, false).appliedByReload().clusterWide(),
+                    Parameter.flag(FENCING, false).clusterWide(),
                     Parameter.shaped(
-                            "bridge_pcp_host", BridgeSection::isPcpHost, "a host or directory"),
-                    Parameter.text("bridge_pcp_user", ""),
-                    Parameter.text("bridge_pcp_passfile", ""),
+                                    "bridge_pcp_host",
+                                    BridgeSection::isPcpHost,
+                                    "a host or directory")
+                            .perHost(),
+                    Parameter.text("bridge_pcp_user", "").perHost(),
+                    Parameter.text("bridge_pcp_passfile", "").perHost(),
                     Parameter.shaped(
-                            "bridge_pcp_listen",
-                            text -> Validators.endpoint(text).isPresent(),
-                            "host:port"),
-                    bridgeLimit("bridge_command_timeout", "1min"),
-                    bridgeLimit("bridge_follow_primary_timeout", "30min"),
-                    Parameter.text(RECOVERY_BEGIN, ""),
-                    Parameter.text(RECOVERY_END, ""),
+                                    "bridge_pcp_listen",
+                                    text -> Validators.endpoint(text).isPresent(),
+                                    "host:port")
+                            .perHost(),
+                    bridgeLimit("bridge_command_timeout", "1min").clusterWide(),
+                    bridgeLimit("bridge_follow_primary_timeout", "30min").clusterWide(),
+                    Parameter.text(RECOVERY_BEGIN, "").perHost(),
+                    Parameter.text(RECOVERY_END, "").perHost(),
                     Parameter.of(
-                            "bridge_poll_interval",
-                            new Kind.Time(
-                                    Duration.ofMillis(100), Duration.ofSeconds(10), "s", false),
-                            "1s"));
+                                    "bridge_poll_interval",
+                                    new Kind.Time(
+                                            Duration.ofMillis(100),
+                                            Duration.ofSeconds(10),
+                                            "s",
+                                            false),
+                                    "1s")
+                            .perHost());
 
     BridgeSettings bridge() {
         Path directory = configValues.effective().directory();

@@ -53,16 +53,20 @@ record ClusterSection(ConfigValues configValues) {
                     Parameter.seconds("wd_no_show_node_removal_timeout", "0s").appliedByReload());
 
     /// The parameters that only pgwatchdog has.
-    static final List<Parameter> OWN =
+    static final List<OwnParameter> OWN =
             List.of(
-                    Parameter.choice("watchdog_protocol", "4", "3"),
-                    Parameter.flag("watchdog_minority_may_lead", false),
+                    Parameter.choice("watchdog_protocol", "4", "3").clusterWide(),
+                    Parameter.flag("watchdog_minority_may_lead", false).clusterWide(),
                     Parameter.shaped(
-                            WitnessSettings.KEY,
-                            text -> WitnessSettings.parse(text, Optional.empty()).isPresent(),
-                            "s3://BUCKET/FOLDER, or the absolute path of a directory that both hosts mount"),
-                    Parameter.limitedTime("leader_deadtime", Duration.ofMillis(500), ""),
-                    TimeoutFactor.PARAMETER);
+                                    WitnessSettings.KEY,
+                                    text ->
+                                            WitnessSettings.parse(text, Optional.empty())
+                                                    .isPresent(),
+                                    "s3://BUCKET/FOLDER, or the absolute path of a directory that both hosts mount")
+                            .clusterWide(),
+                    Parameter.limitedTime("leader_deadtime", Duration.ofMillis(500), "")
+                            .clusterWide(),
+                    TimeoutFactor.PARAMETER.clusterWide());
 
     /// The configured nodes; empty after a problem.
     List<NodeAddress> nodes() {

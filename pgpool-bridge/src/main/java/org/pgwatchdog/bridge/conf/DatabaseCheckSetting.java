@@ -7,12 +7,13 @@ import java.util.Optional;
 final class DatabaseCheckSetting {
     private static final String NAME = "database_check_listen";
 
-    static final List<Parameter> OWN =
+    static final List<OwnParameter> OWN =
             List.of(
                     Parameter.shaped(
-                            NAME,
-                            text -> text.isEmpty() || Validators.endpoint(text).isPresent(),
-                            "host:port, or '' for off"));
+                                    NAME,
+                                    text -> text.isEmpty() || Validators.endpoint(text).isPresent(),
+                                    "host:port, or '' for off")
+                            .perHost());
 
     private DatabaseCheckSetting() {}
 

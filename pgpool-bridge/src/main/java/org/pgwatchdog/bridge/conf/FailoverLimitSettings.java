@@ -22,12 +22,14 @@ public record FailoverLimitSettings(long maxLossBytes, Duration stallTimeout) {
     /// With a shorter timeout, a healthy primary could be terminated during a burst of disk activity.
     private static final Duration STALL_TIMEOUT_MIN = Duration.ofSeconds(10);
 
-    static final List<Parameter> OWN =
+    static final List<OwnParameter> OWN =
             List.of(
-                    Parameter.byteLimit(MAX_LOSS),
-                    Parameter.seconds(STALL_TIMEOUT, "0"),
+                    Parameter.byteLimit(MAX_LOSS).clusterWide(),
+                    Parameter.seconds(STALL_TIMEOUT, "0").clusterWide(),
                     Parameter.period(
-                            CRASH_RECOVERY_TIMEOUT, Long.toString(CRASH_RECOVERY_DEFAULT_SECONDS)));
+                                    CRASH_RECOVERY_TIMEOUT,
+                                    Long.toString(CRASH_RECOVERY_DEFAULT_SECONDS))
+                            .clusterWide());
 
     static FailoverLimitSettings of(ConfigValues values) {
         return new FailoverLimitSettings(

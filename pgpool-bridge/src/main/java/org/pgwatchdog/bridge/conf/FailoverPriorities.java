@@ -6,10 +6,11 @@ import java.util.List;
 final class FailoverPriorities {
     private static final String NAME = "backend_failover_priority";
 
-    static final List<Parameter> OWN =
+    static final List<OwnParameter> OWN =
             List.of(
                     Parameter.of(NAME, new Kind.Whole(0, 1000, false), "1")
-                            .indexed(Parameter.Index.REQUIRED));
+                            .indexed(Parameter.Index.REQUIRED)
+                            .clusterWide());
 
     private FailoverPriorities() {}
 

@@ -35,42 +35,51 @@ record LocalSection(ConfigValues configValues) {
                     Parameter.text("work_dir", ""));
 
     /// The parameters that only pgwatchdog has.
-    static final List<Parameter> OWN =
+    static final List<OwnParameter> OWN =
             List.of(
-                    Parameter.text(ACCEPTED, "").hidden().appliedByReload(),
-                    Parameter.choice("wd_auth_method", "hmac-sha256", "md5"),
-                    Parameter.flag("local_pgpool", true),
-                    directory("control_socket_dir"),
-                    directory("state_dir"),
+                    Parameter.text(ACCEPTED, "").hidden().appliedByReload().perHost(),
+                    Parameter.choice("wd_auth_method", "hmac-sha256", "md5").clusterWide(),
+                    Parameter.flag("local_pgpool", true).perHost(),
+                    directory("control_socket_dir").perHost(),
+                    directory("state_dir").perHost(),
                     Parameter.shaped(
-                            "control_socket_group",
-                            text -> text.matches("[A-Za-z_][A-Za-z0-9_.-]*"),
-                            "the name of a group"),
+                                    "control_socket_group",
+                                    text -> text.matches("[A-Za-z_][A-Za-z0-9_.-]*"),
+                                    "the name of a group")
+                            .perHost(),
                     Parameter.of(
-                            "http_listen",
-                            new Kind.Text(
-                                    text -> text.isEmpty() || Validators.endpoint(text).isPresent(),
-                                    "host:port, or '' for off"),
-                            "127.0.0.1:9900"),
+                                    "http_listen",
+                                    new Kind.Text(
+                                            text ->
+                                                    text.isEmpty()
+                                                            || Validators.endpoint(text)
+                                                                    .isPresent(),
+                                            "host:port, or '' for off"),
+                                    "127.0.0.1:9900")
+                            .perHost(),
                     Parameter.shaped(
-                            "leader_listen",
-                            text -> text.isEmpty() || Validators.endpoint(text).isPresent(),
-                            "host:port, or '' for off"),
-                    Parameter.choice("wd_log_format", "text", "json"),
+                                    "leader_listen",
+                                    text -> text.isEmpty() || Validators.endpoint(text).isPresent(),
+                                    "host:port, or '' for off")
+                            .perHost(),
+                    Parameter.choice("wd_log_format", "text", "json").perHost(),
                     Parameter.choice("wd_log_level", "info", "error", "warn", "debug")
-                            .appliedByReload(),
-                    Parameter.text("on_event_command", ""),
+                            .appliedByReload()
+                            .perHost(),
+                    Parameter.text("on_event_command", "").perHost(),
                     Parameter.matching(
-                            "on_event_codes",
-                            "[A-Za-z_]+(\\s*,\\s*[A-Za-z_]+)*",
-                            "codes as 'pgwatchdog events' names them, separated by commas, or 'all'"),
+                                    "on_event_codes",
+                                    "[A-Za-z_]+(\\s*,\\s*[A-Za-z_]+)*",
+                                    "codes as 'pgwatchdog events' names them, separated by commas, or 'all'")
+                            .perHost(),
                     Parameter.shaped(
                                     "np_targets",
                                     text -> NetworkTargets.parse(text).isPresent(),
                                     "ping:HOST or tcp:HOST:PORT, separated by commas, at most "
                                             + NetworkTargets.TARGETS_MAX)
-                            .appliedByReload(),
-                    Parameter.choice("np_action", "warn", "step-down").appliedByReload());
+                            .appliedByReload()
+                            .perHost(),
+                    Parameter.choice("np_action", "warn", "step-down").appliedByReload().perHost());
 
     Auth auth() {
         WatchdogKey key = key("wd_authkey");

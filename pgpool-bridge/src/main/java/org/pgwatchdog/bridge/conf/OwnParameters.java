@@ -12,7 +12,7 @@ final class OwnParameters {
     /// Most wrong letters in an unknown name that still counts as a misspelled parameter of pgwatchdog.
     private static final int TYPING_ERRORS_MAX = 2;
 
-    static final List<Parameter> ALL =
+    static final List<OwnParameter> DECLARED =
             Stream.of(
                             ClusterSection.OWN,
                             LocalSection.OWN,
@@ -31,6 +31,8 @@ final class OwnParameters {
                             FailoverPriorities.OWN)
                     .flatMap(List::stream)
                     .toList();
+
+    static final List<Parameter> ALL = DECLARED.stream().map(OwnParameter::parameter).toList();
 
     /// Whether an unknown name can only be a misspelled parameter of pgwatchdog. pgpool ignores unknown names, and
     /// working files have some, including `wd_...` and `vip_...`.

@@ -124,4 +124,14 @@ record Parameter(
     Parameter indexed(Index how) {
         return new Parameter(name, how, kind, defaultText, reloadable, secret);
     }
+
+    /// Declares that all nodes must have the same value. The nodes compare it, and `setup --join` copies it.
+    OwnParameter clusterWide() {
+        return new OwnParameter(this, true);
+    }
+
+    /// Declares that each host has its own value. Paths, listen addresses, commands and secrets are of this kind.
+    OwnParameter perHost() {
+        return new OwnParameter(this, false);
+    }
 }

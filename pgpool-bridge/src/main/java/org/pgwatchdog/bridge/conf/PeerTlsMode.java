@@ -13,8 +13,11 @@ public enum PeerTlsMode {
 
     private static final String NAME = "peer_tls";
 
-    static final List<Parameter> OWN =
-            List.of(Parameter.choice(NAME, "auto", "optional", "required").appliedByReload());
+    static final List<OwnParameter> OWN =
+            List.of(
+                    Parameter.choice(NAME, "auto", "optional", "required")
+                            .appliedByReload()
+                            .clusterWide());
 
     static PeerTlsMode of(ConfigValues values) {
         return values.choice(NAME, PeerTlsMode.class);

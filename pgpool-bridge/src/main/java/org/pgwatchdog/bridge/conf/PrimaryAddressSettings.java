@@ -20,14 +20,20 @@ final class PrimaryAddressSettings {
     /// The parameters of which each one gives the cluster a primary address, in the order in which they name it.
     private static final List<String> NAMES = List.of(NAME, RECORD, EIP);
 
-    static final List<Parameter> OWN =
+    static final List<OwnParameter> OWN =
             List.of(
-                    Parameter.shaped(NAME, Validators::isAddress, "an IPv4 or IPv6 address"),
-                    Parameter.matching(EIP, AwsSection.ALLOCATION_ID, "eipalloc-…"),
-                    Parameter.shaped(EIP_PRIVATE_IP, Validators::isIpv4, "an IPv4 address"),
-                    Parameter.matching(RECORD, AwsSection.DNS_NAME, "a full DNS name"),
+                    Parameter.shaped(NAME, Validators::isAddress, "an IPv4 or IPv6 address")
+                            .clusterWide(),
+                    Parameter.matching(EIP, AwsSection.ALLOCATION_ID, "eipalloc-…").clusterWide(),
+                    Parameter.shaped(EIP_PRIVATE_IP, Validators::isIpv4, "an IPv4 address")
+                            .perHost(),
+                    Parameter.matching(RECORD, AwsSection.DNS_NAME, "a full DNS name")
+                            .clusterWide(),
                     Parameter.shaped(
-                            RECORD_ADDRESS, Validators::isAddress, "an IPv4 or IPv6 address"));
+                                    RECORD_ADDRESS,
+                                    Validators::isAddress,
+                                    "an IPv4 or IPv6 address")
+                            .perHost());
 
     private PrimaryAddressSettings() {}
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 final class PrimaryOnlySetting {
     private static final String NAME = "bridge_primary_only";
 
-    static final List<Parameter> OWN = List.of(Parameter.flag(NAME, false));
+    static final List<OwnParameter> OWN = List.of(Parameter.flag(NAME, false).clusterWide());
 
     private PrimaryOnlySetting() {}
 

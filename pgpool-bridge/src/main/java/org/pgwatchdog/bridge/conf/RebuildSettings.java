@@ -12,8 +12,8 @@ final class RebuildSettings {
 
     private static final long RATE_MAX = 1L << 30;
 
-    static final List<Parameter> OWN =
-            List.of(Parameter.bytes(MAX_RATE, 0), Parameter.text(COMMAND, ""));
+    static final List<OwnParameter> OWN =
+            List.of(Parameter.bytes(MAX_RATE, 0).perHost(), Parameter.text(COMMAND, "").perHost());
 
     private RebuildSettings() {}
 

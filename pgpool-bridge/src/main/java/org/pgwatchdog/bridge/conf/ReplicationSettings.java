@@ -37,20 +37,21 @@ public record ReplicationSettings(
     private static final Pattern OPTIONS = Pattern.compile("( *[a-z_]+ *= *[^\\s'\\\\]+)* *");
     private static final int OPTIONS_LENGTH_MAX = 500;
 
-    static final List<Parameter> OWN =
+    static final List<OwnParameter> OWN =
             List.of(
-                    Parameter.flag(MANAGE, false),
-                    Parameter.text("replication_user", "pgwatchdog"),
-                    Parameter.text("replication_password", "").hidden(),
+                    Parameter.flag(MANAGE, false).clusterWide(),
+                    Parameter.text("replication_user", "pgwatchdog").clusterWide(),
+                    Parameter.text("replication_password", "").hidden().perHost(),
                     Parameter.shaped(
-                            "replication_options",
-                            words ->
-                                    words.length() <= OPTIONS_LENGTH_MAX
-                                            && OPTIONS.matcher(words).matches()
-                                            && !RESERVED.matcher(words).find(),
-                            "libpq connection parameters, such as 'sslmode=verify-full';"
-                                    + " no address, user or password"),
-                    Parameter.flag("replication_auto_copy", false));
+                                    "replication_options",
+                                    words ->
+                                            words.length() <= OPTIONS_LENGTH_MAX
+                                                    && OPTIONS.matcher(words).matches()
+                                                    && !RESERVED.matcher(words).find(),
+                                    "libpq connection parameters, such as 'sslmode=verify-full';"
+                                            + " no address, user or password")
+                            .clusterWide(),
+                    Parameter.flag("replication_auto_copy", false).clusterWide());
 
     static ReplicationSettings of(ConfigValues values) {
         return new ReplicationSettings(

@@ -16,19 +16,21 @@ final class SlotSettings {
     private static final int PERMANENT_MAX = 32;
     private static final Pattern NAME = Pattern.compile("(?!pgwatchdog_[0-9]+$)[a-z0-9_]{1,63}");
 
-    static final List<Parameter> OWN =
+    static final List<OwnParameter> OWN =
             List.of(
-                    Parameter.of(LIMIT, new Kind.DiskSpace(), Long.toString(LIMIT_DEFAULT)),
-                    Parameter.flag(ON_STANDBYS, false),
+                    Parameter.of(LIMIT, new Kind.DiskSpace(), Long.toString(LIMIT_DEFAULT))
+                            .clusterWide(),
+                    Parameter.flag(ON_STANDBYS, false).clusterWide(),
                     Parameter.shaped(
-                            PERMANENT,
-                            text ->
-                                    names(text).size() <= PERMANENT_MAX
-                                            && names(text).stream()
-                                                    .allMatch(NAME.asMatchPredicate()),
-                            "at most "
-                                    + PERMANENT_MAX
-                                    + " slot names other than pgwatchdog_N, separated by commas, each of up to 63 lower-case letters, digits and underscores"));
+                                    PERMANENT,
+                                    text ->
+                                            names(text).size() <= PERMANENT_MAX
+                                                    && names(text).stream()
+                                                            .allMatch(NAME.asMatchPredicate()),
+                                    "at most "
+                                            + PERMANENT_MAX
+                                            + " slot names other than pgwatchdog_N, separated by commas, each of up to 63 lower-case letters, digits and underscores")
+                            .clusterWide());
 
     private SlotSettings() {}
 

@@ -20,10 +20,10 @@ public enum SynchronousSetting {
     /// The name of the parameter for the number of standbys that confirm each commit.
     public static final String COUNT = NAME + "_count";
 
-    static final List<Parameter> OWN =
+    static final List<OwnParameter> OWN =
             List.of(
-                    Parameter.choice(NAME, "off", "on", "strict"),
-                    Parameter.of(COUNT, new Kind.Whole(1, 127, false), "1"));
+                    Parameter.choice(NAME, "off", "on", "strict").clusterWide(),
+                    Parameter.of(COUNT, new Kind.Whole(1, 127, false), "1").clusterWide());
 
     static SynchronousSetting of(ConfigValues values) {
         return values.choice(NAME, SynchronousSetting.class);

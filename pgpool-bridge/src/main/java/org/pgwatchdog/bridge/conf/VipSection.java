@@ -37,28 +37,35 @@ record VipSection(ConfigValues configValues) {
                             "network devices separated by commas, or 'any'"));
 
     /// The parameters that only pgwatchdog has.
-    static final List<Parameter> OWN =
+    static final List<OwnParameter> OWN =
             List.of(
                     Parameter.of(
-                            "vip_method",
-                            new Kind.Text(
-                                    text -> VipMethods.parse(text).isPresent(),
-                                    "one or more, separated by commas, of "
-                                            + VipMethods.names(List.of(VipMethod.values()))),
-                            "command"),
+                                    "vip_method",
+                                    new Kind.Text(
+                                            text -> VipMethods.parse(text).isPresent(),
+                                            "one or more, separated by commas, of "
+                                                    + VipMethods.names(
+                                                            List.of(VipMethod.values()))),
+                                    "command")
+                            .clusterWide(),
                     Parameter.shaped(
-                            MORE,
-                            VipSection::areAddresses,
-                            "IPv4 or IPv6 addresses, separated by commas, at most "
-                                    + ConfLimits.MORE_ADDRESSES_MAX),
-                    Parameter.shaped("vip_interface", Validators::isDevice, "a network device"),
-                    Parameter.of("vip_prefix_length", new Kind.Whole(1, 128, false), "32"),
-                    Parameter.flag("vip_bound_to_process", false),
-                    Parameter.limitedTime("vip_lease", Duration.ZERO, ""),
+                                    MORE,
+                                    VipSection::areAddresses,
+                                    "IPv4 or IPv6 addresses, separated by commas, at most "
+                                            + ConfLimits.MORE_ADDRESSES_MAX)
+                            .clusterWide(),
+                    Parameter.shaped("vip_interface", Validators::isDevice, "a network device")
+                            .perHost(),
+                    Parameter.of("vip_prefix_length", new Kind.Whole(1, 128, false), "32")
+                            .perHost(),
+                    Parameter.flag("vip_bound_to_process", false).perHost(),
+                    Parameter.limitedTime("vip_lease", Duration.ZERO, "").clusterWide(),
                     Parameter.limitedTime("vip_command_timeout", Duration.ofMillis(100), "10s")
-                            .appliedByReload(),
+                            .appliedByReload()
+                            .clusterWide(),
                     Parameter.limitedTime("vip_check_interval", Duration.ofMillis(100), "5s")
-                            .appliedByReload());
+                            .appliedByReload()
+                            .clusterWide());
 
     Vip vip() {
         List<VipMethod> methods = VipMethods.of(configValues);

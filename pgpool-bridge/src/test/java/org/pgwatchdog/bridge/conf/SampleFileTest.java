@@ -85,6 +85,22 @@ class SampleFileTest {
     }
 
     @Test
+    void scopeOfEachOwnParameterIsNoted() throws IOException {
+        Map<String, Shown> shown = shown();
+        for (OwnParameter own : OwnParameters.DECLARED) {
+            String key =
+                    own.parameter().name()
+                            + (own.parameter().index() == Parameter.Index.REQUIRED ? "0" : "");
+            assertThat(shown.get(key).comment())
+                    .as(key)
+                    .contains(
+                            own.isClusterWide()
+                                    ? "(same on all nodes)"
+                                    : "(specific to each host)");
+        }
+    }
+
+    @Test
     void sampleItselfSetsNothingAndNamesWhatIsMissing() throws IOException {
         SettingsResult result = WatchdogSettings.load(List.of(SAMPLE), OptionalInt.of(0));
 

@@ -16,6 +16,8 @@ final class ParameterReference {
     private static final String RULE = "#-----";
     private static final String OWN = "[own]";
     private static final String RESTART = "(change requires restart)";
+    private static final String CLUSTER_WIDE = "(same on all nodes)";
+    private static final String PER_HOST = "(specific to each host)";
 
     /// One part of the sample. Each alternative consumes whole lines.
     private static final Pattern PART =
@@ -68,9 +70,18 @@ final class ParameterReference {
             return;
         }
         described.add(name);
-        page.paragraph(description.replace(OWN, "").replace(RESTART, ""));
+        page.paragraph(
+                description
+                        .replace(OWN, "")
+                        .replace(RESTART, "")
+                        .replace(CLUSTER_WIDE, "")
+                        .replace(PER_HOST, ""));
         page.paragraph(
                 (description.contains(OWN) ? "Only pgwatchdog reads this parameter. " : "")
+                        + (description.contains(CLUSTER_WIDE)
+                                ? "It must be the same on all nodes. "
+                                : "")
+                        + (description.contains(PER_HOST) ? "It is specific to each host. " : "")
                         + (description.contains(RESTART) ? "A change requires a restart." : ""));
     }
 
