@@ -19,11 +19,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.rules.HostFinding;
-import org.pgwatchdog.replication.rules.HostFinding.Result;
-import org.pgwatchdog.replication.rules.HostFinding.Step;
-import org.pgwatchdog.replication.rules.Trouble;
-import org.pgwatchdog.replication.rules.Trouble.Code;
 
 /// The periods of validity of certificates and passwords.
 public final class Expiry {
@@ -84,15 +81,11 @@ public final class Expiry {
                         .map(one -> one.getNotAfter().toInstant())
                         .min(Comparator.naturalOrder())
                         .orElseThrow();
+        FindingKind kind =
+                early || !end.isAfter(now)
+                        ? FindingKind.POOL_CERTIFICATE_INVALID
+                        : FindingKind.CERTIFICATE_EXPIRES;
         return (early ? Optional.of("is not valid yet") : describe(end, now))
-                .map(words ->
-                        new HostFinding(
-                                Step.SERVE,
-                                early || !end.isAfter(now) ? Result.FAILS : Result.WARNS,
-                                HostFinding.ANY,
-                                new Trouble(
-                                        Code.CERTIFICATE_EXPIRY,
-                                        "the TLS certificate of " + owner + " " + words,
-                                        remedy)));
+                .map(words -> kind.onHost("the TLS certificate of " + owner + " " + words, remedy));
     }
 }

@@ -19,13 +19,13 @@ import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.ServerProfile.Source;
+import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.hba.HbaView;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.replication.rules.HostFinding.Result;
 import org.pgwatchdog.replication.rules.HostFinding.Step;
 import org.pgwatchdog.replication.rules.Slots;
-import org.pgwatchdog.replication.rules.Trouble.Code;
 import org.pgwatchdog.session.SessionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -253,10 +253,8 @@ public final class ServerReadiness {
             return Optional.of(
                     NO_VERDICT.matcher(cause).find()
                             ? HostFinding.unchecked(Step.FOLLOW, successor, cause)
-                            : HostFinding.fails(
-                                    Step.FOLLOW,
+                            : FindingKind.REPLICATION_REFUSED.onBackend(
                                     successor,
-                                    Code.LOGIN_REFUSED,
                                     cause,
                                     "check pg_hba.conf of backend %d, and the password, VALID UNTIL and attributes of the role %s"
                                             .formatted(successor, plan.user())));
@@ -268,10 +266,8 @@ public final class ServerReadiness {
         return Optional.of(plan.backendNamed(state.get(4)))
                 .filter(id -> id >= 0)
                 .map(id ->
-                        HostFinding.fails(
-                                Step.REPLICATE,
+                        FindingKind.STANDBY_AHEAD.onBackend(
                                 id,
-                                Code.AHEAD_OF_PRIMARY,
                                 "backend "
                                         + id
                                         + " has more WAL than the primary, so it does not get new commits",
@@ -285,10 +281,8 @@ public final class ServerReadiness {
         return IntStream.range(0, parameters.size())
                 .filter(column -> Integer.parseInt(state.get(column)) < needed)
                 .mapToObj(column ->
-                        HostFinding.fails(
-                                Step.PROMOTE,
+                        FindingKind.SERVER_CANNOT_SERVE.onBackend(
                                 backend,
-                                Code.CANNOT_SERVE,
                                 "%s of backend %d leaves room for %s of its %d future standbys"
                                         .formatted(
                                                 parameters.get(column),
@@ -309,19 +303,15 @@ public final class ServerReadiness {
             String subject = "the directory " + directory + " of backend " + backend;
             if (!Files.isWritable(directory)) {
                 return List.of(
-                        HostFinding.fails(
-                                Step.PROMOTE,
+                        FindingKind.DISK_BROKEN.onBackend(
                                 backend,
-                                Code.DISK_BROKEN,
                                 subject + " is not writable",
                                 "check its volume and its owner"));
             }
             if (directory.toFile().getUsableSpace() < FREE_MIN) {
                 return List.of(
-                        HostFinding.fails(
-                                Step.PROMOTE,
+                        FindingKind.DISK_FULL.onBackend(
                                 backend,
-                                Code.DISK_FULL,
                                 subject + " is on a full disk",
                                 "free some disk space, but do not remove files from pg_wal"));
             }
@@ -345,20 +335,16 @@ public final class ServerReadiness {
         List<HostFinding> found = new ArrayList<>();
         if (!row.getFirst().equals("-") && !isReadOnlyByDefault(primary)) {
             found.add(
-                    HostFinding.fails(
-                            Step.PROMOTE,
+                    FindingKind.SERVER_CANNOT_SERVE.onBackend(
                             backend,
-                            Code.CANNOT_SERVE,
                             "backend %d would refuse writes, because default_transaction_read_only is on at %s"
                                     .formatted(backend, row.getFirst()),
                             "remove the setting, and reload PostgreSQL"));
         }
         if (!row.getLast().equals("-")) {
             found.add(
-                    HostFinding.warns(
-                            Step.BOOT,
+                    FindingKind.WOULD_NOT_RESTART.onBackend(
                             backend,
-                            Code.CONFIGURATION_ERROR,
                             "pg_hba.conf of backend %d has an error in %s, so PostgreSQL may not start again"
                                     .formatted(backend, row.getLast()),
                             "see the view pg_hba_file_rules, correct the file, and reload PostgreSQL"));
@@ -384,17 +370,14 @@ public final class ServerReadiness {
                             "backend " + backend,
                             remedy)
                     .map(one ->
-                            new HostFinding(
-                                    Step.ADMIT,
-                                    clients.verifies() ? one.result() : Result.WARNS,
-                                    backend,
-                                    one.trouble()));
+                            (clients.verifies() && one.result() == Result.FAILS
+                                            ? FindingKind.SERVER_CERTIFICATE_INVALID
+                                            : FindingKind.CERTIFICATE_EXPIRES)
+                                    .onBackend(backend, one.trouble().cause(), remedy));
         } catch (IOException e) {
             return Optional.of(
-                    HostFinding.warns(
-                            Step.BOOT,
+                    FindingKind.WOULD_NOT_RESTART.onBackend(
                             backend,
-                            Code.CONFIGURATION_ERROR,
                             "backend " + backend + " may not start again: " + e.getMessage(),
                             remedy));
         }
@@ -411,10 +394,8 @@ public final class ServerReadiness {
         for (List<String> row : session.rows(2, query)) {
             Expiry.describe(Instant.ofEpochSecond(Long.parseLong(row.getLast())), Instant.now())
                     .map(words ->
-                            HostFinding.warns(
-                                    Step.FOLLOW,
+                            FindingKind.ROLE_EXPIRES.onBackend(
                                     backend,
-                                    Code.ROLE_EXPIRY,
                                     "the password of the role " + row.getFirst() + " " + words,
                                     "on the primary, run ALTER ROLE "
                                             + row.getFirst()

@@ -11,14 +11,11 @@ import java.util.stream.Stream;
 import org.pgwatchdog.command.shell.ShellWord;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.replication.ServerProfile.Source;
+import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.hba.HbaFile;
 import org.pgwatchdog.replication.hba.HbaRule;
 import org.pgwatchdog.replication.hba.Login;
 import org.pgwatchdog.replication.rules.HostFinding;
-import org.pgwatchdog.replication.rules.HostFinding.Result;
-import org.pgwatchdog.replication.rules.HostFinding.Step;
-import org.pgwatchdog.replication.rules.Trouble;
-import org.pgwatchdog.replication.rules.Trouble.Code;
 
 /// The part of a [PrimaryComparison] that applications would notice if the standby of this host were promoted. Blocks.
 ///
@@ -64,8 +61,7 @@ record SuccessorComparison(
             if (unread.isPresent() && !local.ask(EXTENSIONS).containsAll(remote.ask(EXTENSIONS))) {
                 found.add(
                         finding(
-                                Result.UNCHECKED,
-                                Code.NOT_CHECKED,
+                                FindingKind.INCONCLUSIVE,
                                 Difference.notCompared(
                                         unread.get().text(),
                                         "install the same extensions as on the primary's host")));
@@ -77,7 +73,10 @@ record SuccessorComparison(
             for (Difference one : missing) {
                 boolean fails =
                         one.severity() == Difference.Severity.ERROR || extensions.contains(one);
-                found.add(finding(fails ? Result.FAILS : Result.WARNS, Code.HOST_DIFFERS, one));
+                found.add(
+                        finding(
+                                fails ? FindingKind.SOFTWARE_MISSING : FindingKind.HOST_DIFFERS,
+                                one));
             }
             // Each report of a server has the parameters on which replication depends, so the
             // forecast compares those itself.
@@ -85,10 +84,7 @@ record SuccessorComparison(
                     .filter(one -> !StatusQueries.SETTINGS.contains(one.subject()))
                     .forEach(one ->
                             found.add(
-                                    finding(
-                                            Result.WARNS,
-                                            Code.SETTINGS_DIFFER,
-                                            withCommand(one, pair))));
+                                    finding(FindingKind.SETTINGS_DIFFER, withCommand(one, pair))));
             return found;
         }
     }
@@ -122,20 +118,18 @@ record SuccessorComparison(
         if (refused.isEmpty()) {
             return pair.ruleDifferences(plan, List.of()).stream()
                     .filter(one -> one.severity() != Difference.Severity.NOT_COMPARED)
-                    .map(one -> finding(Result.WARNS, Code.HOST_DIFFERS, one))
+                    .map(one -> finding(FindingKind.HOST_DIFFERS, one))
                     .toList();
         }
         if (theirs.accessRules().isEmpty() || ours.accessRules().isEmpty()) {
             return new AccessRuleComparison(plan.user(), PrimaryComparison.addresses(plan))
                     .between(theirs, ours).stream()
-                            .map(one -> finding(Result.UNCHECKED, Code.NOT_CHECKED, one))
+                            .map(one -> finding(FindingKind.INCONCLUSIVE, one))
                             .toList();
         }
         return List.of(
-                HostFinding.fails(
-                        Step.ADMIT,
+                FindingKind.SERVER_REFUSES_CLIENTS.onBackend(
                         backend,
-                        Code.LOGIN_REFUSED,
                         "pg_hba.conf of backend %d refuses %s, whom the primary accepts"
                                 .formatted(backend, refused.get()),
                         "correct "
@@ -163,15 +157,11 @@ record SuccessorComparison(
                                 clients.addresses()));
     }
 
-    private HostFinding finding(Result result, Code code, Difference difference) {
+    private HostFinding finding(FindingKind kind, Difference difference) {
         String host = "the host of backend " + backend;
-        return new HostFinding(
-                Step.PROMOTE,
-                result,
+        return kind.onBackend(
                 backend,
-                new Trouble(
-                        code,
-                        difference.text().replace("this host", host),
-                        difference.remedy().replace("this host", "that host")));
+                difference.text().replace("this host", host),
+                difference.remedy().replace("this host", "that host"));
     }
 }

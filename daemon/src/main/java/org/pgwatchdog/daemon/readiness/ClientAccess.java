@@ -14,9 +14,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
 import org.pgwatchdog.replication.Lockouts;
+import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.rules.HostFinding;
-import org.pgwatchdog.replication.rules.HostFinding.Step;
-import org.pgwatchdog.replication.rules.Trouble.Code;
 import org.pgwatchdog.session.Credential;
 import org.pgwatchdog.session.PoolPassword;
 
@@ -150,6 +149,6 @@ record ClientAccess(boolean tls, List<String> rules, Map<String, String> passwor
     }
 
     private static HostFinding lockout(String cause, String remedy) {
-        return HostFinding.fails(Step.SERVE, HostFinding.ANY, Code.LOGIN_REFUSED, cause, remedy);
+        return FindingKind.POOL_REFUSES_CLIENTS.onHost(cause, remedy);
     }
 }

@@ -24,6 +24,7 @@ import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.replication.EvidenceSource;
+import org.pgwatchdog.replication.fitness.ClusterFitness;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Evidence;
 import org.pgwatchdog.replication.rules.HostFinding;
@@ -36,6 +37,9 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
     /// How often an idle node looks for a change on its host.
     private static final Duration WATCH = Duration.ofSeconds(30);
 
+    /// How often the sources of findings are read.
+    private static final Duration POLL = Duration.ofSeconds(1);
+
     /// How long a status waits for a round, counted from its beginning. No other round begins during this time.
     private static final Duration STATUS = Duration.ofMillis(700);
 
@@ -46,6 +50,7 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
     private final NodeId local;
     private final HostInspection host;
     private final PeriodicWatch watch = new PeriodicWatch("readiness", this::watch, WATCH);
+    private final PeriodicWatch poll = new PeriodicWatch("findings", this::poll, POLL);
     private final AtomicReference<@Nullable HostAnswer> announced = new AtomicReference<>();
     private final AtomicBoolean changed = new AtomicBoolean();
     private volatile @Nullable Collected collected;
@@ -84,6 +89,30 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
     /// Begins to watch. Returns at once.
     public void start() {
         watch.runIf(replication.isPresent());
+        poll.runIf(replication.isPresent());
+    }
+
+    /// Adds a source of findings about this host. It is read every second, by several threads, and must return at once. Each change
+    /// is sent to all nodes, so a text must not contain a value that keeps changing.
+    public void contribute(Supplier<List<HostFinding>> source) {
+        host.contribute(source);
+    }
+
+    /// The current findings of this node, even while the cluster has no primary. Returns at once.
+    public List<HostFinding> localFindings() {
+        return host.findings();
+    }
+
+    /// The fitness of all hosts according to [#last]. Returns at once.
+    public ClusterFitness fitness() {
+        return new ClusterFitness(last());
+    }
+
+    /// Until the first round, no node has an answer that could be out of date.
+    private void poll() {
+        if (announced.get() != null) {
+            HostAnswer _ = host.publish();
+        }
     }
 
     @Override
@@ -210,6 +239,7 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
 
     @Override
     public void close() {
+        poll.close();
         watch.close();
     }
 }

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -23,11 +24,11 @@ import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.replication.ServerReadiness;
+import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.replication.rules.HostFinding.Result;
 import org.pgwatchdog.replication.rules.HostFinding.Step;
-import org.pgwatchdog.replication.rules.Trouble.Code;
 
 /// Runs the checks of this host, and keeps their results until something changes. Thread-safe; its methods block.
 final class HostInspection {
@@ -50,6 +51,7 @@ final class HostInspection {
     private final Set<Integer> backends;
     private final Consumer<HostAnswer> listener;
     private final ReentrantLock checking = new ReentrantLock();
+    private final List<Supplier<List<HostFinding>>> sources = new CopyOnWriteArrayList<>();
     private volatile List<Path> files = List.of();
     private volatile String fingerprint = "";
     private volatile List<HostFinding> ofNode = List.of();
@@ -82,6 +84,21 @@ final class HostInspection {
         this.servers = servers;
         this.backends = servers.stream().map(ServerReadiness::backend).collect(Collectors.toSet());
         this.listener = listener;
+        sources.add(() -> condition.leadership(settings.get()));
+    }
+
+    void contribute(Supplier<List<HostFinding>> source) {
+        sources.add(source);
+    }
+
+    /// The findings of the sources and of the last checks. Returns at once.
+    List<HostFinding> findings() {
+        Results last = results;
+        List<HostFinding> all = new ArrayList<>();
+        sources.forEach(source -> all.addAll(source.get()));
+        all.addAll(ofNode);
+        all.addAll(last == null ? List.of() : last.findings());
+        return all;
     }
 
     /// Looks for a change on this host, and repeats checks that are very old.
@@ -115,16 +132,15 @@ final class HostInspection {
                 && last.question().basis().equals(question.basis());
     }
 
-    private HostAnswer publish() {
+    /// Passes the current answer to the listener. Runs no checks.
+    HostAnswer publish() {
         Results last = results;
-        List<HostFinding> all = new ArrayList<>(ofNode);
-        all.addAll(last == null ? List.of() : last.findings());
         HostAnswer answer =
                 new HostAnswer(
                         fingerprint,
                         backends,
                         settings.get().cluster().mayLead(),
-                        all,
+                        findings(),
                         last == null ? null : last.access());
         listener.accept(answer);
         return answer;
@@ -205,10 +221,7 @@ final class HostInspection {
             now = written;
         } else {
             found.add(
-                    HostFinding.fails(
-                            Step.BOOT,
-                            HostFinding.ANY,
-                            Code.CONFIGURATION_ERROR,
+                    FindingKind.WOULD_NOT_RESTART.onHost(
                             "the configuration files of "
                                     + node
                                     + " are invalid, so pgwatchdog would not start again",

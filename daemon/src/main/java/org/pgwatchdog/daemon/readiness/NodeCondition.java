@@ -14,9 +14,8 @@ import org.pgwatchdog.daemon.status.ReadinessReport;
 import org.pgwatchdog.daemon.wiring.LifecheckWiring;
 import org.pgwatchdog.lifecheck.detect.ProcessSight;
 import org.pgwatchdog.lifecheck.probe.LocalPgpoolProbe;
+import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.rules.HostFinding;
-import org.pgwatchdog.replication.rules.HostFinding.Step;
-import org.pgwatchdog.replication.rules.Trouble.Code;
 
 /// What the running node knows about itself without a login. Thread-safe.
 ///
@@ -33,40 +32,48 @@ public record NodeCondition(
         Supplier<List<Integer>> quarantined) {
     private static final Path ROOT = Path.of("/");
 
-    /// What keeps this node from leading, from voting, or from returning after a power failure.
-    ///
-    /// @param backends the servers of this host
-    List<HostFinding> findings(WatchdogSettings settings, Set<Integer> backends) {
+    /// What keeps this node from leading. Returns at once.
+    List<HostFinding> leadership(WatchdogSettings settings) {
         String node = "node " + settings.cluster().localId();
         List<HostFinding> found = new ArrayList<>();
         if (settings.cluster().mayLead()) {
             if (poolDown.getAsBoolean() && !settings.cluster().failover().leadsWithoutPool()) {
-                found.add(cannotLead("Pgpool-II does not run on " + node, "start it"));
+                found.add(
+                        FindingKind.POOL_STOPPED.onHost(
+                                "Pgpool-II does not run on " + node, "start it"));
             }
             String doctor = "run pgwatchdog doctor on its host";
             ineligible
                     .get()
                     .ifPresent(why ->
-                            found.add(cannotLead(node + " must not lead, because " + why, doctor)));
+                            found.add(
+                                    FindingKind.STANDS_ASIDE.onHost(
+                                            node + " must not lead, because " + why, doctor)));
             address.get().stream()
                     .flatMap(method -> method.problems().stream())
                     .findFirst()
                     .ifPresent(problem ->
                             found.add(
-                                    cannotLead(
+                                    FindingKind.VIP_UNASSIGNABLE.onHost(
                                             node
                                                     + " could not assign the virtual IP: "
                                                     + problem.text(),
                                             doctor)));
         }
+        return found;
+    }
+
+    /// What keeps this node from voting, or from returning after a power failure. Reads files.
+    ///
+    /// @param backends the servers of this host
+    List<HostFinding> findings(WatchdogSettings settings, Set<Integer> backends) {
+        String node = "node " + settings.cluster().localId();
+        List<HostFinding> found = new ArrayList<>();
         unwritable
                 .get()
                 .ifPresent(why ->
                         found.add(
-                                HostFinding.fails(
-                                        Step.STORE,
-                                        HostFinding.ANY,
-                                        Code.CANNOT_STORE,
+                                FindingKind.STATE_UNWRITABLE.onHost(
                                         node + " cannot write to its state_dir: " + why,
                                         "free some space on that disk, and make sure that it is writable")));
         List<String> units = units(settings, backends);
@@ -76,10 +83,7 @@ public record NodeCondition(
                 boot.remedy(unit)
                         .ifPresent(command ->
                                 found.add(
-                                        HostFinding.fails(
-                                                Step.BOOT,
-                                                HostFinding.ANY,
-                                                Code.NOT_ENABLED,
+                                        FindingKind.NOT_ENABLED.onHost(
                                                 unit
                                                         + " would not start after a power failure of "
                                                         + node,
@@ -109,9 +113,5 @@ public record NodeCondition(
                 .forEach(one ->
                         PostgresUnit.of(ROOT, Path.of(one.dataDirectory())).ifPresent(units::add));
         return units;
-    }
-
-    private static HostFinding cannotLead(String cause, String remedy) {
-        return HostFinding.fails(Step.LEAD, HostFinding.ANY, Code.CANNOT_LEAD, cause, remedy);
     }
 }

@@ -29,11 +29,11 @@ import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.daemon.wiring.ServedAddresses;
 import org.pgwatchdog.replication.Expiry;
 import org.pgwatchdog.replication.ServerReadiness;
+import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.replication.rules.HostFinding.Result;
 import org.pgwatchdog.replication.rules.HostFinding.Step;
-import org.pgwatchdog.replication.rules.Trouble.Code;
 import org.pgwatchdog.session.FailureKind;
 import org.pgwatchdog.session.LoginLine;
 import org.pgwatchdog.session.LoginTarget;
@@ -122,7 +122,7 @@ record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions opti
                         ? login(target, search, "sr_check", "SELECT pg_catalog.pg_is_in_recovery()")
                         : Optional.empty();
         if (settings.poolUsesPrimaryOnly()) {
-            found = found.map(one -> one.result() == Result.FAILS ? one.with(Result.WARNS) : one);
+            found = found.map(one -> one.result() == Result.FAILS ? harmless(one) : one);
         }
         if (found.isPresent() || same || !target.isChecked()) {
             return found;
@@ -130,8 +130,13 @@ record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions opti
         return login(target, health, "health_check", "SELECT 1")
                 .map(one ->
                         settings.bridge().mode() == BridgeSettings.Mode.MANAGED
-                                ? one.with(Result.WARNS)
+                                ? harmless(one)
                                 : one);
+    }
+
+    private static HostFinding harmless(HostFinding refusal) {
+        return FindingKind.CHECK_LOGIN_REFUSED.onBackend(
+                refusal.backend(), refusal.trouble().cause(), refusal.trouble().remedy());
     }
 
     private Optional<HostFinding> login(
@@ -152,20 +157,16 @@ record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions opti
             String who = "the " + check + "_user of " + name() + ": " + e.getMessage();
             if (e.sqlState().equals(Optional.of(NOT_ON_A_STANDBY))) {
                 return Optional.of(
-                        HostFinding.warns(
-                                Step.SERVE,
+                        FindingKind.CHECK_LOGIN_REFUSED.onBackend(
                                 target.id(),
-                                Code.LOGIN_REFUSED,
                                 "until it is promoted, backend " + target.id() + " refuses " + who,
                                 "set default_transaction_isolation = 'read committed' for the role "
                                         + as.user()));
             }
             return Optional.of(
                     e.kind() == FailureKind.REFUSES
-                            ? HostFinding.fails(
-                                    Step.SERVE,
+                            ? FindingKind.BACKEND_REFUSES_POOL.onBackend(
                                     target.id(),
-                                    Code.LOGIN_REFUSED,
                                     "backend " + target.id() + " refuses " + who,
                                     "check pg_hba.conf of that backend, and the password, VALID UNTIL and privileges of the role "
                                             + as.user())
@@ -188,10 +189,8 @@ record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions opti
                     .sorted()
                     .findFirst()
                     .map(id ->
-                            HostFinding.fails(
-                                    Step.SERVE,
+                            FindingKind.POOL_LACKS_BACKEND.onBackend(
                                     id,
-                                    Code.CANNOT_SERVE,
                                     name() + " does not know backend " + id,
                                     "add it to pgpool.conf, and reload Pgpool-II"));
         }
@@ -199,10 +198,7 @@ record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions opti
         return Optional.of(
                 outcome instanceof PcpOutcome.TimedOut<Integer>
                         ? HostFinding.unchecked(Step.SERVE, HostFinding.ANY, cause)
-                        : HostFinding.fails(
-                                Step.SERVE,
-                                HostFinding.ANY,
-                                Code.CANNOT_SERVE,
+                        : FindingKind.PCP_FAILS.onHost(
                                 cause,
                                 "check pcp.conf, bridge_pcp_passfile and pcp_listen_addresses on that host"));
     }
@@ -216,10 +212,7 @@ record PoolReadiness(WatchdogSettings settings, PgpoolConf conf, RunOptions opti
                         !ServedAddresses.include(
                                 settings.local().listenAddresses(), vip, translated))
                 .map(vip ->
-                        HostFinding.fails(
-                                Step.SERVE,
-                                HostFinding.ANY,
-                                Code.CANNOT_SERVE,
+                        FindingKind.POOL_CANNOT_SERVE.onHost(
                                 name() + " does not listen on the virtual IP " + vip,
                                 "set listen_addresses = '*' in its pgpool.conf, and restart Pgpool-II"));
     }

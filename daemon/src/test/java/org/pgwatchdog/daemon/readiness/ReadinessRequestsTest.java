@@ -16,6 +16,7 @@ import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.daemon.peer.RequestFailure;
 import org.pgwatchdog.daemon.peer.ScriptedChannel;
 import org.pgwatchdog.daemon.peer.ScriptedChannel.Sent;
+import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.replication.rules.HostFinding.Step;
@@ -56,9 +57,25 @@ final class ReadinessRequestsTest {
                 .isEqualTo(
                         """
                         readiness {"fingerprint":"f","backends":[1],"mayLead":true,"findings":[{"step":"FOLLOW",\
-                        "result":"UNCHECKED","backend":2,"trouble":{"code":"NOT_CHECKED","cause":"no answer","remedy":""}}],\
+                        "result":"UNCHECKED","backend":2,"trouble":{"code":"NOT_CHECKED","cause":"no answer","remedy":""},\
+                        "kind":"INCONCLUSIVE"}],\
                         "access":{"tls":true,"rules":[],"passwords":{"app":"12ab"},"exact":true}}\
                         """);
+    }
+
+    @Test
+    void aFindingWithoutAKnownKindGetsTheClosestOne() throws IOException {
+        for (String kind : List.of("", ",\"kind\":\"OF_A_LATER_RELEASE\"")) {
+            channel.replyWith(_ ->
+"""
+readiness {"fingerprint":"f","backends":[1],"mayLead":true,"findings":[{"step":"PROMOTE",\
+"result":"FAILS","backend":1,"trouble":{"code":"DISK_FULL","cause":"full","remedy":""}%s}]}\
+"""
+                            .formatted(kind));
+
+            assertThat(ask().findings())
+                    .containsExactly(FindingKind.DISK_FULL.onBackend(1, "full", ""));
+        }
     }
 
     @Test

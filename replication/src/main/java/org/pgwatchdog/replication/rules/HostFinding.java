@@ -1,13 +1,17 @@
 package org.pgwatchdog.replication.rules;
 
 import java.util.Objects;
+import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.rules.Trouble.Code;
 
 /// A problem that a node has found when it checked a step of a failover on its own host.
 ///
 /// @param backend the backend to which the step applies; [#ANY] if it is the same for every successor
 /// @param trouble its cause names the node or the backend, because it is shown on other hosts
-public record HostFinding(Step step, Result result, int backend, Trouble trouble) {
+/// @param kind what it means for each role; only for the modules of pgwatchdog, which create their findings from it
+@SuppressWarnings("exports")
+public record HostFinding(
+        Step step, Result result, int backend, Trouble trouble, FindingKind kind) {
     public static final int ANY = -1;
 
     /// A longer cause is truncated. It can quote a server's error message.
@@ -43,12 +47,25 @@ public record HostFinding(Step step, Result result, int backend, Trouble trouble
     public HostFinding {
         Objects.requireNonNull(step);
         Objects.requireNonNull(result);
+        kind =
+                Objects.requireNonNullElse(
+                        kind, FindingKind.closestTo(step, result, backend, trouble.code()));
         String cause = trouble.cause().replaceAll("\\p{Cntrl}+ *", " ");
         trouble =
                 new Trouble(
                         trouble.code(),
                         cause.substring(0, Math.min(cause.length(), CAUSE_LENGTH_MAX)),
                         trouble.remedy());
+    }
+
+    /// A finding of the kind that is closest to these values.
+    public HostFinding(Step step, Result result, int backend, Trouble trouble) {
+        this(
+                step,
+                result,
+                backend,
+                trouble,
+                FindingKind.closestTo(step, result, backend, trouble.code()));
     }
 
     /// The step would fail.

@@ -15,6 +15,7 @@ import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.progress.ProgressRate;
 import org.pgwatchdog.command.progress.StepProgress;
 import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.report.Measurements;
 
 /// The rules decide by their arguments alone: no threads, clocks, I/O, loggers or chance.
@@ -22,7 +23,7 @@ final class RulesPurityTest {
     private static final JavaClasses RULES =
             new ClassFileImporter()
                     .withImportOption(new ImportOption.DoNotIncludeTests())
-                    .importPackagesOf(Succession.class, Measurements.class);
+                    .importPackagesOf(Succession.class, Measurements.class, FindingKind.class);
 
     @Test
     void theyKnowOnlyValuesAndCollections() {
@@ -32,6 +33,7 @@ final class RulesPurityTest {
                         resideInAnyPackage(
                                         Succession.class.getPackageName(),
                                         Measurements.class.getPackageName(),
+                                        FindingKind.class.getPackageName(),
                                         "java.lang",
                                         "java.util",
                                         "java.util.function",

@@ -1,0 +1,94 @@
+package org.pgwatchdog.replication.fitness;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.pgwatchdog.replication.rules.Evidence;
+import org.pgwatchdog.replication.rules.Evidence.Host;
+import org.pgwatchdog.replication.rules.HostFinding;
+import org.pgwatchdog.replication.rules.HostFinding.Step;
+
+/// Assesses the hosts for each role from the findings of all nodes. Both the decisions and their prediction use these methods.
+///
+/// A host without findings is fit, even if it could not be checked.
+public record ClusterFitness(Evidence evidence) {
+    /// Whether this node has sent its findings.
+    public boolean isChecked(int node) {
+        return host(node).anyMatch(host -> host.missing().isEmpty());
+    }
+
+    /// Assesses a node as the leader for the current primary.
+    public Assessment asLeader(int node) {
+        return asLeader(node, evidence.view().primary());
+    }
+
+    /// Assesses a node as the leader while this backend is the primary.
+    public Assessment asLeader(int node, int primary) {
+        return asLeader(host(node).flatMap(host -> host.findings().stream()).toList(), primary);
+    }
+
+    /// The same for the findings of one node.
+    public static Assessment asLeader(List<HostFinding> findings, int primary) {
+        return Assessment.of(
+                findings.stream()
+                        .filter(one -> !isAboutPoolAndBackend(one) || one.backend() == primary),
+                FindingKind::asLeader);
+    }
+
+    /// Assesses a backend as the primary while all hosts run: the current primary, or the target of a switchover.
+    public Assessment asPrimary(int backend) {
+        return asPrimary(backend, evidence.hosts());
+    }
+
+    /// Assesses a standby as the primary after the loss of the current primary's host.
+    public Assessment asSuccessor(int backend) {
+        return asPrimary(backend, remaining());
+    }
+
+    public Assessment asSynchronousStandby(int backend) {
+        return Assessment.of(
+                evidence.hosts().stream().flatMap(host -> about(backend, host)),
+                FindingKind::asSynchronousStandby);
+    }
+
+    /// A problem between a Pgpool-II and a standby counts against the standby if that node could lead. It counts against the
+    /// current primary only if no node can lead, because the leadership is easier to move.
+    private Assessment asPrimary(int backend, List<Host> available) {
+        List<Host> leaders =
+                available.stream()
+                        .filter(host -> host.mayLead() && !asLeader(host.node()).isUnfit())
+                        .toList();
+        return Assessment.of(
+                available.stream()
+                        .flatMap(host ->
+                                about(backend, host)
+                                        .filter(one ->
+                                                !isAboutPoolAndBackend(one)
+                                                        || leaders.isEmpty()
+                                                        || leaders.contains(host))),
+                FindingKind::asPrimary);
+    }
+
+    /// The hosts other than that of the primary.
+    List<Host> remaining() {
+        return evidence.hosts().stream()
+                .filter(host -> !host.backends().contains(evidence.view().primary()))
+                .toList();
+    }
+
+    private Stream<Host> host(int node) {
+        return evidence.hosts().stream().filter(host -> host.node() == node);
+    }
+
+    /// The findings of this host that concern the backend.
+    private static Stream<HostFinding> about(int backend, Host host) {
+        return host.findings().stream()
+                .filter(one ->
+                        one.backend() == HostFinding.ANY
+                                ? host.backends().contains(backend)
+                                : one.backend() == backend);
+    }
+
+    private static boolean isAboutPoolAndBackend(HostFinding finding) {
+        return finding.step() == Step.SERVE && finding.backend() != HostFinding.ANY;
+    }
+}

@@ -1,0 +1,155 @@
+package org.pgwatchdog.replication.fitness;
+
+import static org.pgwatchdog.replication.fitness.Suitability.FIT;
+import static org.pgwatchdog.replication.fitness.Suitability.LESS_SUITABLE;
+import static org.pgwatchdog.replication.fitness.Suitability.UNFIT;
+import static org.pgwatchdog.replication.rules.HostFinding.Result.FAILS;
+import static org.pgwatchdog.replication.rules.HostFinding.Result.UNCHECKED;
+import static org.pgwatchdog.replication.rules.HostFinding.Result.WARNS;
+import static org.pgwatchdog.replication.rules.HostFinding.Step.ADMIT;
+import static org.pgwatchdog.replication.rules.HostFinding.Step.BOOT;
+import static org.pgwatchdog.replication.rules.HostFinding.Step.FOLLOW;
+import static org.pgwatchdog.replication.rules.HostFinding.Step.LEAD;
+import static org.pgwatchdog.replication.rules.HostFinding.Step.PROMOTE;
+import static org.pgwatchdog.replication.rules.HostFinding.Step.REPLICATE;
+import static org.pgwatchdog.replication.rules.HostFinding.Step.SERVE;
+import static org.pgwatchdog.replication.rules.HostFinding.Step.STORE;
+
+import java.util.stream.Stream;
+import org.pgwatchdog.replication.rules.HostFinding;
+import org.pgwatchdog.replication.rules.HostFinding.Result;
+import org.pgwatchdog.replication.rules.HostFinding.Step;
+import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.rules.Trouble.Code;
+
+/// The problems that a node can find. Each kind states what it means for the leader, the primary and a synchronous standby, in
+/// this order. [ClusterFitness] applies these effects.
+///
+/// The names are sent to other nodes, so they must not change. A node that does not know a kind uses its step, result and code.
+public enum FindingKind {
+    /// Pgpool-II does not run.
+    POOL_STOPPED(UNFIT, FIT, FIT, LEAD, FAILS, Code.CANNOT_LEAD),
+    /// The node must not lead, for example because it cannot reach the trusted servers.
+    STANDS_ASIDE(UNFIT, FIT, FIT, LEAD, FAILS, Code.CANNOT_LEAD),
+    /// The node could not assign the virtual IP.
+    VIP_UNASSIGNABLE(UNFIT, FIT, FIT, LEAD, FAILS, Code.CANNOT_LEAD),
+    /// The node cannot store its votes and the cluster record.
+    STATE_UNWRITABLE(LESS_SUITABLE, LESS_SUITABLE, FIT, STORE, FAILS, Code.CANNOT_STORE),
+    /// Pgpool-II serves no client of the virtual IP.
+    POOL_CANNOT_SERVE(UNFIT, LESS_SUITABLE, FIT, SERVE, FAILS, Code.CANNOT_SERVE),
+    /// Pgpool-II refuses clients that the leader accepts.
+    POOL_REFUSES_CLIENTS(UNFIT, LESS_SUITABLE, FIT, SERVE, FAILS, Code.LOGIN_REFUSED),
+    /// The certificate of Pgpool-II has expired, or is not valid yet.
+    POOL_CERTIFICATE_INVALID(UNFIT, LESS_SUITABLE, FIT, SERVE, FAILS, Code.CERTIFICATE_EXPIRY),
+    /// Pgpool-II serves clients, but cannot be told of a new primary.
+    PCP_FAILS(LESS_SUITABLE, LESS_SUITABLE, FIT, SERVE, FAILS, Code.CANNOT_SERVE),
+    /// The backend is not in the configuration of Pgpool-II.
+    POOL_LACKS_BACKEND(UNFIT, UNFIT, FIT, SERVE, FAILS, Code.CANNOT_SERVE),
+    /// The backend refuses a login without which Pgpool-II cannot use it.
+    BACKEND_REFUSES_POOL(UNFIT, UNFIT, FIT, SERVE, FAILS, Code.LOGIN_REFUSED),
+    /// The backend refuses a login of Pgpool-II on which clients do not depend.
+    CHECK_LOGIN_REFUSED(FIT, FIT, FIT, SERVE, WARNS, Code.LOGIN_REFUSED),
+    /// The node could not assign the primary address.
+    PRIMARY_ADDRESS_UNASSIGNABLE(FIT, UNFIT, FIT, PROMOTE, FAILS, Code.CANNOT_SERVE),
+    /// As the primary, the server would refuse writes or standbys.
+    SERVER_CANNOT_SERVE(FIT, UNFIT, FIT, PROMOTE, FAILS, Code.CANNOT_SERVE),
+    /// A volume of the server is full. A failover may be unable to stop its WAL receiver.
+    DISK_FULL(FIT, UNFIT, UNFIT, PROMOTE, FAILS, Code.DISK_FULL),
+    /// A directory of the server is not writable.
+    DISK_BROKEN(FIT, UNFIT, UNFIT, PROMOTE, FAILS, Code.DISK_BROKEN),
+    /// The host lacks an extension, a library or a locale that the primary uses.
+    SOFTWARE_MISSING(FIT, UNFIT, FIT, PROMOTE, FAILS, Code.HOST_DIFFERS),
+    /// The access rules or the software differ from those of the primary.
+    HOST_DIFFERS(FIT, LESS_SUITABLE, FIT, PROMOTE, WARNS, Code.HOST_DIFFERS),
+    /// A parameter of PostgreSQL differs from that of the primary.
+    SETTINGS_DIFFER(FIT, LESS_SUITABLE, FIT, PROMOTE, WARNS, Code.SETTINGS_DIFFER),
+    /// The server refuses clients that the primary accepts.
+    SERVER_REFUSES_CLIENTS(FIT, UNFIT, FIT, ADMIT, FAILS, Code.LOGIN_REFUSED),
+    /// Pgpool-II would reject the certificate of the server.
+    SERVER_CERTIFICATE_INVALID(FIT, UNFIT, FIT, ADMIT, FAILS, Code.CERTIFICATE_EXPIRY),
+    /// The backend refuses the replication login of this host.
+    REPLICATION_REFUSED(FIT, UNFIT, FIT, FOLLOW, FAILS, Code.LOGIN_REFUSED),
+    /// The backend has more WAL than the primary. Only the rules for data safety may act on this.
+    STANDBY_AHEAD(FIT, FIT, FIT, REPLICATE, FAILS, Code.AHEAD_OF_PRIMARY),
+    /// A configuration error would keep PostgreSQL or pgwatchdog from starting again.
+    WOULD_NOT_RESTART(FIT, LESS_SUITABLE, FIT, BOOT, WARNS, Code.CONFIGURATION_ERROR),
+    /// A unit does not start at boot.
+    NOT_ENABLED(FIT, FIT, FIT, BOOT, WARNS, Code.NOT_ENABLED),
+    /// A certificate expires soon, or has expired but is not verified.
+    CERTIFICATE_EXPIRES(FIT, FIT, FIT, SERVE, WARNS, Code.CERTIFICATE_EXPIRY),
+    /// The password of a role expires soon or has expired.
+    ROLE_EXPIRES(FIT, FIT, FIT, FOLLOW, WARNS, Code.ROLE_EXPIRY),
+    /// A check has no result, or its meaning is unknown to this release.
+    INCONCLUSIVE(FIT, FIT, FIT, PROMOTE, UNCHECKED, Code.NOT_CHECKED);
+
+    private final Suitability leader;
+    private final Suitability primary;
+    private final Suitability synchronousStandby;
+    private final Step step;
+    private final Result result;
+    private final Code code;
+
+    FindingKind(
+            Suitability leader,
+            Suitability primary,
+            Suitability synchronousStandby,
+            Step step,
+            Result result,
+            Code code) {
+        this.leader = leader;
+        this.primary = primary;
+        this.synchronousStandby = synchronousStandby;
+        this.step = step;
+        this.result = result;
+        this.code = code;
+    }
+
+    public Suitability asLeader() {
+        return leader;
+    }
+
+    public Suitability asPrimary() {
+        return primary;
+    }
+
+    public Suitability asSynchronousStandby() {
+        return synchronousStandby;
+    }
+
+    /// Creates a finding about the local host and all its servers.
+    ///
+    /// @param cause names the node, because it is shown on other hosts
+    public HostFinding onHost(String cause, String remedy) {
+        return onBackend(HostFinding.ANY, cause, remedy);
+    }
+
+    /// Creates a finding about one backend, which can be on another host.
+    public HostFinding onBackend(int backend, String cause, String remedy) {
+        return new HostFinding(step, result, backend, new Trouble(code, cause, remedy), this);
+    }
+
+    /// Returns the closest kind for a finding of another release.
+    public static FindingKind closestTo(Step step, Result result, int backend, Code code) {
+        if (result != FAILS) {
+            return Stream.of(HOST_DIFFERS, SETTINGS_DIFFER, WOULD_NOT_RESTART)
+                    .filter(kind -> kind.result == result && kind.code == code)
+                    .findFirst()
+                    .orElse(INCONCLUSIVE);
+        }
+        return switch (step) {
+            case REPLICATE -> STANDBY_AHEAD;
+            case LEAD -> STANDS_ASIDE;
+            case STORE -> STATE_UNWRITABLE;
+            case PROMOTE ->
+                    switch (code) {
+                        case DISK_FULL -> DISK_FULL;
+                        case DISK_BROKEN -> DISK_BROKEN;
+                        default -> SERVER_CANNOT_SERVE;
+                    };
+            case ADMIT -> SERVER_REFUSES_CLIENTS;
+            case FOLLOW -> REPLICATION_REFUSED;
+            case SERVE -> backend == HostFinding.ANY ? POOL_CANNOT_SERVE : BACKEND_REFUSES_POOL;
+            case BOOT -> code == Code.NOT_ENABLED ? NOT_ENABLED : WOULD_NOT_RESTART;
+        };
+    }
+}
