@@ -33,6 +33,16 @@ public enum FindingKind {
     STANDS_ASIDE(UNFIT, FIT, FIT, LEAD, FAILS, Code.CANNOT_LEAD),
     /// The node could not assign the virtual IP.
     VIP_UNASSIGNABLE(UNFIT, FIT, FIT, LEAD, FAILS, Code.CANNOT_LEAD),
+    /// The network would not deliver the packets for the virtual IP to this host.
+    VIP_BLOCKED(UNFIT, FIT, FIT, LEAD, FAILS, Code.CANNOT_LEAD),
+    /// The same for the primary address.
+    PRIMARY_ADDRESS_BLOCKED(FIT, UNFIT, FIT, PROMOTE, FAILS, Code.CANNOT_SERVE),
+    /// The host has the primary, and its attempts to assign the primary address fail.
+    PRIMARY_ADDRESS_FAILED(FIT, UNFIT, FIT, PROMOTE, FAILS, Code.CANNOT_SERVE),
+    /// The access rules of the current primary reject this host, and therefore the clients of its Pgpool-II.
+    PRIMARY_REFUSES_POOL(UNFIT, FIT, FIT, SERVE, FAILS, Code.LOGIN_REFUSED),
+    /// AWS will stop, reboot or terminate the host within minutes.
+    HOST_ENDING(UNFIT, UNFIT, FIT, PROMOTE, FAILS, Code.CANNOT_SERVE),
     /// The node cannot store its votes and the cluster record.
     STATE_UNWRITABLE(LESS_SUITABLE, LESS_SUITABLE, FIT, STORE, FAILS, Code.CANNOT_STORE),
     /// Pgpool-II serves no client of the virtual IP.
