@@ -99,6 +99,7 @@ final class DatabaseServices implements AutoCloseable {
                         node.peers(),
                         node.notices());
         this.primaryAddress = primaryAddressOf(new AddressRequests(node.peers()));
+        primaryAddress.ifPresent(address -> readiness.contribute(address::takeoverFindings));
         bridge.pool().ifPresent(this::connect);
     }
 

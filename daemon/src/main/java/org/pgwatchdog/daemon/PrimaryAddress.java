@@ -24,6 +24,8 @@ import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.PrimaryAddressReport;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.daemon.wiring.VipWiring;
+import org.pgwatchdog.replication.fitness.FindingKind;
+import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.vip.LeftOvers;
 
 /// The primary address on a running node. Connects the [AddressKeeper] with fencing, the peers, the address itself and its
@@ -181,6 +183,24 @@ final class PrimaryAddress {
                         .toList(),
                 drift.monitors(),
                 drift.readiness());
+    }
+
+    /// Why this host could not take the address over, as of the last checks. Returns at once.
+    List<HostFinding> takeoverFindings() {
+        return drift.readiness().stream()
+                .flatMap(method -> method.problems().stream())
+                .limit(1)
+                .flatMap(problem ->
+                        node.replication().localBackends().stream()
+                                .map(backend ->
+                                        FindingKind.PRIMARY_ADDRESS_UNASSIGNABLE.onBackend(
+                                                backend,
+                                                "node "
+                                                        + settings.cluster().localId()
+                                                        + " could not assign the primary address: "
+                                                        + problem.text(),
+                                                "run pgwatchdog doctor on its host")))
+                .toList();
     }
 
     /// Lets contested monitors repair again after a reload.

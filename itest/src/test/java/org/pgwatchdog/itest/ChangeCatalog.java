@@ -222,11 +222,8 @@ final class ChangeCatalog {
         return List.of(
                 new Change("pools-disabled", on(STANDBYS, "systemctl disable pgpool2"))
                         .inCi()
-                        .notPossible("systemctl enable pgpool2", noPrimary())
-                        .failure(
-                                cluster -> cluster.powerOff(ALL),
-                                cluster -> cluster.powerOn(STANDBYS))
-                        .remedy(on(STANDBYS, "systemctl enable --now pgpool2")),
+                        .warns("not-enabled.*pgpool2")
+                        .undo(on(STANDBYS, "systemctl enable pgpool2")),
                 new Change("standby-stopped", on(SUCCESSOR, "systemctl stop $UNIT"))
                         .outcome(promoted(OTHER_STANDBY))
                         .undo(on(SUCCESSOR, "systemctl start $UNIT")),

@@ -60,6 +60,7 @@ final class Database implements AutoCloseable {
     private final ReentrantLock changing = new ReentrantLock();
     private final AtomicLong failoverOrders = new AtomicLong();
     private volatile boolean repairing;
+    private volatile boolean rebuiltWhileRunning;
     private volatile boolean recoveryAbandoned;
     private volatile TimeLimit leaving = new TimeLimit(Duration.ZERO);
     private volatile Report lastReport = Report.unknown(-1);
@@ -344,6 +345,15 @@ final class Database implements AutoCloseable {
         } finally {
             repairing = false;
         }
+    }
+
+    /// Whether a base backup is replacing a standby that may still stream.
+    boolean isRebuiltWhileRunning() {
+        return rebuiltWhileRunning;
+    }
+
+    void setRebuiltWhileRunning(boolean now) {
+        rebuiltWhileRunning = now;
     }
 
     LocalServer server() throws StepFailure {

@@ -462,9 +462,8 @@ public final class Prerequisites {
     /// @return why that fails; empty if it does not
     public Optional<String> loginFailure(int source) {
         try {
-            server.tryLogin(
-                    plan.upstream(plan.member(backend), plan.member(source), ""),
-                    server.data().version());
+            ReplicationLogin.attempt(
+                    server, plan.upstream(plan.member(backend), plan.member(source), ""));
             return Optional.empty();
         } catch (IOException | StepFailure e) {
             return Optional.of(String.valueOf(e.getMessage()));

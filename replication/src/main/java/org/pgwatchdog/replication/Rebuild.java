@@ -105,6 +105,7 @@ final class Rebuild {
         try {
             database.change(() -> replaceAndStart(server, work));
         } finally {
+            database.setRebuiltWhileRunning(false);
             server.rebuild().removeFailedBackup();
         }
     }
@@ -113,6 +114,8 @@ final class Rebuild {
             throws StepFailure, SessionException {
         boolean wasRunning = server.runs();
         try {
+            database.setRebuiltWhileRunning(
+                    wasRunning && server.data().role() == DataDirectory.Role.STANDBY);
             database.repair(() -> {
                 Optional<Path> old = work.run();
                 repairs.tell(

@@ -265,7 +265,7 @@ public final class Replication implements AutoCloseable {
         if (isForLocalPrimary && order.backend() < 0) {
             int primary = cluster.view().primary();
             return databases.isHere(primary)
-                    ? carryOut(Order.of(order.kind(), primary))
+                    ? carryOut(new Order(order.kind(), primary, -1, "", order.forced()))
                     : Reply.done(-1, "");
         }
         if (order.kind() == Order.Kind.LOOK && order.forced()) {

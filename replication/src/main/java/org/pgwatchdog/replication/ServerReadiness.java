@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.LocalServer;
-import org.pgwatchdog.database.Upstream;
 import org.pgwatchdog.replication.ServerProfile.Source;
 import org.pgwatchdog.replication.fitness.FindingKind;
+import org.pgwatchdog.replication.fitness.ReportFindings;
 import org.pgwatchdog.replication.hba.HbaView;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.HostFinding;
@@ -34,7 +34,6 @@ import org.slf4j.LoggerFactory;
 /// Changes nothing. Blocks, with a limit. [#check] must not be called by two threads at once.
 public final class ServerReadiness {
     private static final Logger LOG = LoggerFactory.getLogger(ServerReadiness.class);
-    private static final String PROBE_NAME = "pgwatchdog_readiness";
 
     /// The comparison logs in to every database of the primary, so its result is used for this long unless something changes.
     private static final Duration COMPARISON_AGE = Duration.ofMinutes(10);
@@ -85,6 +84,19 @@ public final class ServerReadiness {
 
     public int backend() {
         return backend;
+    }
+
+    /// What the node knows about the server without a check. Returns at once.
+    public List<HostFinding> observed() {
+        return database.isRebuiltWhileRunning()
+                ? List.of(
+                        FindingKind.BEING_REBUILT.onBackend(
+                                backend,
+                                "backend "
+                                        + backend
+                                        + " cannot take part in a failover while it is being rebuilt",
+                                "wait until the rebuild has finished"))
+                : ReportFindings.ofStandby(database.lastReport());
     }
 
     /// A text that changes when the checks of any host may have a different result. It costs one query in an open session.
@@ -216,7 +228,8 @@ public final class ServerReadiness {
                 .formatted(
                         literals(
                                 Stream.concat(
-                                        Stream.of(PROBE_NAME), plan.names().values().stream())),
+                                        Stream.of(ReplicationLogin.APPLICATION_NAME),
+                                        plan.names().values().stream())),
                         literals(plan.backends().stream().map(Slots::of)),
                         privileged ? "xmin" : "r",
                         privileged ? "pg_authid" : "pg_roles",
@@ -231,16 +244,9 @@ public final class ServerReadiness {
         return texts.map(Sql::literal).collect(Collectors.joining(", "));
     }
 
-    /// Logs in as the WAL receiver would, but under a name that cannot be taken for a synchronous standby.
     private Optional<HostFinding> follow(int successor) {
         try {
-            Upstream real = database.upstream(successor, "");
-            server.tryLogin(
-                    new Upstream(
-                            real.conninfo() + " application_name=" + PROBE_NAME,
-                            "",
-                            real.password()),
-                    server.data().version());
+            ReplicationLogin.attempt(server, database.upstream(successor, ""));
             return Optional.empty();
         } catch (IOException | StepFailure e) {
             String cause =
@@ -310,10 +316,11 @@ public final class ServerReadiness {
             }
             if (directory.toFile().getUsableSpace() < FREE_MIN) {
                 return List.of(
-                        FindingKind.DISK_FULL.onBackend(
-                                backend,
-                                subject + " is on a full disk",
-                                "free some disk space, but do not remove files from pg_wal"));
+                        (directory.equals(data) ? FindingKind.DISK_FULL : FindingKind.VOLUME_FULL)
+                                .onBackend(
+                                        backend,
+                                        subject + " is on a full disk",
+                                        "free some disk space, but do not remove files from pg_wal"));
             }
         }
         return List.of();

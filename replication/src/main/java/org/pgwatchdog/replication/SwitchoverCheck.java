@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
+import org.pgwatchdog.replication.fitness.ReportFindings;
 import org.pgwatchdog.replication.planned.CatchUp;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Evidence;
@@ -61,10 +62,10 @@ record SwitchoverCheck(Databases databases, Cluster cluster, Order request) {
             return Reply.done(old, "backend " + old + " is already the primary");
         }
         checkPrimary(primary);
-        boolean checksHosts = request.kind() == Order.Kind.CHECK_SWITCHOVER && request.forced();
+
         Evidence evidence =
                 cluster.evidence()
-                        .map(source -> checksHosts ? source.fresh() : source.last())
+                        .map(source -> checksHosts() ? source.fresh() : source.last())
                         .orElse(Evidence.NONE);
         return chooseSuccessor(
                 view,
@@ -72,8 +73,20 @@ record SwitchoverCheck(Databases databases, Cluster cluster, Order request) {
                         ? primary.with(new Trouble(Trouble.Code.DISK_FULL, "its disk is full", ""))
                         : primary,
                 safe(
-                        staying(candidates(view, primary, reports.values()), view, primary),
+                        staying(
+                                candidates(
+                                        view,
+                                        primary,
+                                        reports.values().stream().map(evidence::mark).toList()),
+                                view,
+                                primary),
                         evidence));
+    }
+
+    private boolean checksHosts() {
+        return request.forced()
+                && (request.kind() == Order.Kind.CHECK_SWITCHOVER
+                        || request.kind() == Order.Kind.CHECK_LEAVE);
     }
 
     private boolean leaves() {
@@ -167,6 +180,8 @@ record SwitchoverCheck(Databases databases, Cluster cluster, Order request) {
                                         .thenComparingInt(
                                                 one -> LogicalSlots.missingOn(one, primary).size())
                                         .thenComparing(one -> one.backend() != request.other())
+                                        .thenComparing(one ->
+                                                !ReportFindings.isFullySuitable(one, primary))
                                         .thenComparingLong(one -> one.lagBehind(primary)))
                         .toList();
         if (standbys.isEmpty()) {
@@ -215,14 +230,14 @@ record SwitchoverCheck(Databases databases, Cluster cluster, Order request) {
         return staying;
     }
 
-    /// Leaves out the standbys that have failed a readiness check. A host that leaves is not refused, because that would only
+    /// Leaves out the standbys that have failed a readiness check. A host that shuts down is not refused, because that would only
     /// turn its switchover into a failover.
     private List<Report> safe(List<Report> candidates, Evidence evidence) throws StepFailure {
         List<Report> safe =
                 candidates.stream()
                         .filter(one -> evidence.objectionToSwitchover(one.backend()).isEmpty())
                         .toList();
-        if (!safe.isEmpty() || leaves()) {
+        if (!safe.isEmpty() || (leaves() && !checksHosts())) {
             return safe.isEmpty() ? candidates : safe;
         }
         int best = candidates.getFirst().backend();

@@ -147,6 +147,7 @@ final class SynchronousKeeper implements AutoCloseable {
         }
         current.noteCopy(records.local());
         current.maintenanceIs(cluster.isInMaintenance());
+        cluster.evidence().map(EvidenceSource::last).ifPresent(current::evidenceIs);
         Step step = current.next(Polling.since(started), view, own.get());
         foreignStandby = current.senders().warning();
         current.senders()

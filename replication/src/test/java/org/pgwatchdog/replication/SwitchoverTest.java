@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +57,10 @@ final class SwitchoverTest {
                                     .failure()
                                     .toString())
                     .endsWith("is not safe: the login fails; renew the password");
+            var byOperator =
+                    new Preparation(trio.leader()::carryOut, _ -> {}, Preparation.UNHURRIED, false);
+            assertThatThrownBy(() -> byOperator.prepare(Order.of(Order.Kind.LEAVE, -1)))
+                    .hasMessageContaining("is not safe: the login fails");
             assertThat(trio.report(0).state()).isEqualTo(Report.State.PRIMARY);
 
             trio.evidence = Optional.of(new Given(found, found, found));

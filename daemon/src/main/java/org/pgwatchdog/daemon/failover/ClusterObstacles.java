@@ -48,18 +48,23 @@ record ClusterObstacles(boolean halfVotes, boolean removesLostNodes, Set<Integer
                     "the leader runs on the primary's host, and no other leader can be elected while the"
                             + " cluster is paused; run pgwatchdog resume");
         }
-        return missingQuorum(cluster, remaining.size(), lost.size());
+        return missingQuorum(cluster, remaining.size(), lost);
     }
 
     /// A quorum and a consensus need the same number of votes. No standby is promoted without a quorum, even if
     /// `failover_when_quorum_exists` is off.
-    private Optional<String> missingQuorum(ClusterSnapshot cluster, int remaining, int lost) {
+    private Optional<String> missingQuorum(
+            ClusterSnapshot cluster, int remaining, Set<NodeId> lost) {
         Optional<WitnessStanding> store = cluster.witness();
-        int votes = remaining + (store.filter(WitnessStanding::ready).isPresent() ? 1 : 0);
+        // Whether the other node can use the store is among the findings of that node.
+        boolean storeVotes =
+                store.filter(own -> own.ready() || lost.contains(cluster.local())).isPresent();
+        int votes = remaining + (storeVotes ? 1 : 0);
         int required =
                 removesLostNodes && store.isEmpty()
                         ? QuorumPolicy.votesRequired(
-                                Math.max(1, cluster.memberRemoteCount() + 1 - lost), halfVotes)
+                                Math.max(1, cluster.memberRemoteCount() + 1 - lost.size()),
+                                halfVotes)
                         : cluster.votesRequired();
         if (votes >= required) {
             return Optional.empty();

@@ -136,6 +136,11 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
         return replication.readiness();
     }
 
+    /// The backends on this host.
+    public Set<Integer> localBackends() {
+        return local;
+    }
+
     /// What the cluster has decided about the backends.
     public ClusterView view() {
         return cluster.view();

@@ -12,7 +12,6 @@ import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.NodeSnapshot;
 import org.pgwatchdog.core.model.WatchdogState;
-import org.pgwatchdog.core.model.WitnessStanding;
 import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.daemon.peer.RequestFailure;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -56,10 +55,7 @@ final class EvidenceRound {
                             .filter(one -> one.kind() != NodeSnapshot.Kind.PGWATCHDOG)
                             .map(NodeSnapshot::id)
                             .toList(),
-                    cluster.votesRequired()
-                            - (cluster.witness().filter(WitnessStanding::ready).isPresent()
-                                    ? 1
-                                    : 0));
+                    cluster.votesRequired() - (cluster.witness().isPresent() ? 1 : 0));
         }
     }
 

@@ -2,12 +2,14 @@ package org.pgwatchdog.daemon.readiness;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.time.PeriodicWatch;
@@ -25,6 +27,7 @@ import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.replication.EvidenceSource;
 import org.pgwatchdog.replication.fitness.ClusterFitness;
+import org.pgwatchdog.replication.fitness.FailoverObstacles;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Evidence;
 import org.pgwatchdog.replication.rules.HostFinding;
@@ -49,6 +52,8 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
     private final NoticeLog notices;
     private final NodeId local;
     private final HostInspection host;
+    private final WitnessAccess witness = new WitnessAccess();
+    private final boolean hasWitness;
     private final PeriodicWatch watch = new PeriodicWatch("readiness", this::watch, WATCH);
     private final PeriodicWatch poll = new PeriodicWatch("findings", this::poll, POLL);
     private final AtomicReference<@Nullable HostAnswer> announced = new AtomicReference<>();
@@ -83,6 +88,8 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
                         condition,
                         replication.map(ManagedReplication::servers).orElse(List.of()),
                         this::announce);
+        this.hasWitness = settings.get().cluster().membership().witnessStore();
+        host.contribute(witness::findings);
         ReadinessRequests.register(peers, this::answer);
     }
 
@@ -108,8 +115,11 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
         return new ClusterFitness(last());
     }
 
-    /// Until the first round, no node has an answer that could be out of date.
     private void poll() {
+        if (hasWitness) {
+            CoreAnswers.await(snapshot.get()).ifPresent(witness::observe);
+        }
+        // Until the first round, no node has an answer that could be out of date.
         if (announced.get() != null) {
             HostAnswer _ = host.publish();
         }
@@ -128,7 +138,15 @@ public final class FailoverReadiness implements EvidenceSource, AutoCloseable {
             Running round = begin();
             var _ = CoreAnswers.await(round.end(), round.patience().remaining());
         }
-        return scope.filter(this::isCollected).isPresent() ? last() : last().outdated();
+        return scope.filter(this::isCollected).isPresent()
+                ? new FailoverObstacles(last()).withPriorities(priorities())
+                : last().outdated();
+    }
+
+    private Map<Integer, Integer> priorities() {
+        return CoreAnswers.await(snapshot.get()).stream()
+                .flatMap(cluster -> cluster.nodes().stream())
+                .collect(Collectors.toMap(node -> node.id().value(), NodeSnapshot::priority));
     }
 
     @Override

@@ -85,6 +85,7 @@ final class HostInspection {
         this.backends = servers.stream().map(ServerReadiness::backend).collect(Collectors.toSet());
         this.listener = listener;
         sources.add(() -> condition.leadership(settings.get()));
+        servers.forEach(server -> sources.add(server::observed));
     }
 
     void contribute(Supplier<List<HostFinding>> source) {

@@ -43,7 +43,11 @@ class ClusterObstaclesTest {
         assertThat(find(LEADERS_HOST, LEADER, STANDBY).orElseThrow()).endsWith("set witness_store");
 
         store = Optional.of(new WitnessStanding(false, Optional.empty(), false, false));
-        assertThat(find(LEADERS_HOST, LEADER, STANDBY).orElseThrow()).endsWith("is not ready");
+        assertThat(find(Set.of(NodeId.of(1)), LEADER, STANDBY).orElseThrow())
+                .endsWith("is not ready");
+        assertThat(find(LEADERS_HOST, LEADER, STANDBY))
+                .as("left to the findings of the node that remains")
+                .isEmpty();
 
         store = Optional.of(new WitnessStanding(true, Optional.empty(), false, false));
         assertThat(find(LEADERS_HOST, LEADER, STANDBY)).isEmpty();

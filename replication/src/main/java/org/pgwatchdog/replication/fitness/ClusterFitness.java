@@ -2,10 +2,13 @@ package org.pgwatchdog.replication.fitness;
 
 import java.util.List;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.rules.Details;
+import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Evidence;
 import org.pgwatchdog.replication.rules.Evidence.Host;
 import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.replication.rules.HostFinding.Step;
+import org.pgwatchdog.replication.rules.Report;
 
 /// Assesses the hosts for each role from the findings of all nodes. Both the decisions and their prediction use these methods.
 ///
@@ -50,8 +53,27 @@ public record ClusterFitness(Evidence evidence) {
                 FindingKind::asSynchronousStandby);
     }
 
-    /// A problem between a Pgpool-II and a standby counts against the standby if that node could lead. It counts against the
-    /// current primary only if no node can lead, because the leadership is easier to move.
+    /// Adds the assessment of a standby to its report, from which a failover and its prediction read it.
+    public Report mark(Report report) {
+        if (!report.is(Report.State.STANDBY)) {
+            return report;
+        }
+        Details details =
+                switch (asSuccessor(report.backend()).suitability()) {
+                    case FIT -> report.details();
+                    case LESS_SUITABLE -> report.details().with(Flag.LESS_SUITABLE);
+                    case UNFIT -> report.details().with(Flag.NOT_READY);
+                };
+        boolean unwritable =
+                evidence.hosts().stream()
+                        .flatMap(host -> about(report.backend(), host))
+                        .anyMatch(one ->
+                                one.kind() == FindingKind.DISK_FULL
+                                        || one.kind() == FindingKind.DISK_BROKEN);
+        return report.with(unwritable ? details.with(Flag.UNWRITABLE) : details);
+    }
+
+    /// A problem between a Pgpool-II and a backend counts against the backend only if that node could lead, or if none could.
     private Assessment asPrimary(int backend, List<Host> available) {
         List<Host> leaders =
                 available.stream()

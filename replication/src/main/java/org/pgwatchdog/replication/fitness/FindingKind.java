@@ -45,6 +45,8 @@ public enum FindingKind {
     HOST_ENDING(UNFIT, UNFIT, FIT, PROMOTE, FAILS, Code.CANNOT_SERVE),
     /// The node cannot store its votes and the cluster record.
     STATE_UNWRITABLE(LESS_SUITABLE, LESS_SUITABLE, FIT, STORE, FAILS, Code.CANNOT_STORE),
+    /// The node cannot use the witness store, so it has no quorum without the other node.
+    WITNESS_UNUSABLE(LESS_SUITABLE, FIT, FIT, STORE, FAILS, Code.CANNOT_STORE),
     /// Pgpool-II serves no client of the virtual IP.
     POOL_CANNOT_SERVE(UNFIT, LESS_SUITABLE, FIT, SERVE, FAILS, Code.CANNOT_SERVE),
     /// Pgpool-II refuses clients that the leader accepts.
@@ -52,7 +54,7 @@ public enum FindingKind {
     /// The certificate of Pgpool-II has expired, or is not valid yet.
     POOL_CERTIFICATE_INVALID(UNFIT, LESS_SUITABLE, FIT, SERVE, FAILS, Code.CERTIFICATE_EXPIRY),
     /// Pgpool-II serves clients, but cannot be told of a new primary.
-    PCP_FAILS(LESS_SUITABLE, LESS_SUITABLE, FIT, SERVE, FAILS, Code.CANNOT_SERVE),
+    PCP_FAILS(UNFIT, LESS_SUITABLE, FIT, SERVE, FAILS, Code.CANNOT_SERVE),
     /// The backend is not in the configuration of Pgpool-II.
     POOL_LACKS_BACKEND(UNFIT, UNFIT, FIT, SERVE, FAILS, Code.CANNOT_SERVE),
     /// The backend refuses a login without which Pgpool-II cannot use it.
@@ -63,7 +65,13 @@ public enum FindingKind {
     PRIMARY_ADDRESS_UNASSIGNABLE(FIT, UNFIT, FIT, PROMOTE, FAILS, Code.CANNOT_SERVE),
     /// As the primary, the server would refuse writes or standbys.
     SERVER_CANNOT_SERVE(FIT, UNFIT, FIT, PROMOTE, FAILS, Code.CANNOT_SERVE),
-    /// A volume of the server is full. A failover may be unable to stop its WAL receiver.
+    /// The server streams while a base backup replaces it, and accepts no step of a failover.
+    BEING_REBUILT(FIT, UNFIT, UNFIT, PROMOTE, FAILS, Code.CANNOT_SERVE),
+    /// A configuration error makes the server ignore reloads, so a failover cannot stop its WAL receiver.
+    IGNORES_RELOADS(FIT, LESS_SUITABLE, UNFIT, BOOT, WARNS, Code.CONFIGURATION_ERROR),
+    /// There is too little space for the WAL or a tablespace, so the server can stop at any moment.
+    VOLUME_FULL(FIT, UNFIT, UNFIT, PROMOTE, FAILS, Code.DISK_FULL),
+    /// The volume of the data directory is full, so a failover cannot stop the WAL receiver.
     DISK_FULL(FIT, UNFIT, UNFIT, PROMOTE, FAILS, Code.DISK_FULL),
     /// A directory of the server is not writable.
     DISK_BROKEN(FIT, UNFIT, UNFIT, PROMOTE, FAILS, Code.DISK_BROKEN),

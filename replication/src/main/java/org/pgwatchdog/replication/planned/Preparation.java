@@ -102,10 +102,12 @@ public final class Preparation {
         Reply first = check(request, request.other(), true);
         boolean leaves = request.kind() == Order.Kind.LEAVE;
         // Only the leader knows whether a server that leaves is still the primary when its turn
-        // comes.
+        // comes. The refusal of an unfit successor has the code of the finding.
+        boolean isLeftToLeader =
+                leaves && (mustProceed || first.failure().code() == Trouble.Code.STEP_FAILED);
         if (first.succeeded()
                 ? first.lastPrimary() == null
-                : leaves || first.failure().cause().contains(NOT_UNDERSTOOD)) {
+                : isLeftToLeader || first.failure().cause().contains(NOT_UNDERSTOOD)) {
             return request;
         }
         TimeLimit evidence = new TimeLimit(EVIDENCE_AGE);
@@ -228,7 +230,7 @@ public final class Preparation {
                 request.kind() == Order.Kind.LEAVE
                         ? Order.Kind.CHECK_LEAVE
                         : Order.Kind.CHECK_SWITCHOVER;
-        return node.apply(new Order(kind, primary, wanted, "", checksHosts));
+        return node.apply(new Order(kind, primary, wanted, "", checksHosts && !mustProceed));
     }
 
     private static void require(Reply reply) throws Failure {

@@ -81,7 +81,11 @@ public record Details(
         /// Its node has terminated it during a long crash recovery, so it will not accept connections soon.
         RECOVERY_ABANDONED,
         /// A flag of a later release.
-        UNKNOWN
+        UNKNOWN,
+        /// The node that has this report has [Evidence] that an otherwise equal standby would be the better primary.
+        LESS_SUITABLE,
+        /// It has [Evidence] that the files of this standby cannot be changed, which is necessary to stop its WAL receiver.
+        UNWRITABLE
     }
 
     public Details {

@@ -103,6 +103,9 @@ public final class Fitness {
         if (!standby.trouble().isNone()) {
             return standby.trouble().toString();
         }
+        if (standby.has(Flag.UNWRITABLE)) {
+            return "its disk is full or not writable";
+        }
         return standby.receiver().activity() == Report.Activity.BUSY
                 ? "it is still replaying WAL, or its WAL receiver has not stopped"
                 : "it is on another timeline, or its WAL receiver has not stopped";

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.fitness.ReportFindings;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Report.Activity;
@@ -177,7 +178,8 @@ public final class Rehearsal {
         Report before = report(backend);
         // After a restart, a standby knows how much WAL it has only when it has replayed all of it.
         boolean stuck = before.receiver().activity() == Activity.BUSY && !Fitness.replays(before);
-        int source = before.has(Flag.RELOAD_FAILS) ? before.receiver().source() : Receiver.NOBODY;
+        boolean keepsSource = before.has(Flag.RELOAD_FAILS) || before.has(Flag.UNWRITABLE);
+        int source = keepsSource ? before.receiver().source() : Receiver.NOBODY;
         reports.put(
                 backend,
                 before.with(
@@ -265,7 +267,9 @@ public final class Rehearsal {
                                         + " = 0 on all nodes"));
             }
             primary.filter(_ -> one.is(State.STANDBY))
-                    .ifPresent(it -> troubles.addAll(differences(one, it)));
+                    .ifPresent(it ->
+                            ReportFindings.differences(one, it)
+                                    .forEach(found -> troubles.add(found.trouble())));
             primary.map(it -> Slots.notCopied(one, it))
                     .filter(it -> !it.isNone())
                     .ifPresent(troubles::add);
@@ -273,29 +277,5 @@ public final class Rehearsal {
         }
         primary.ifPresent(it -> warnings.addAll(LogicalSlots.risks(it, reports)));
         return warnings;
-    }
-
-    private static List<Trouble> differences(Report standby, Report primary) {
-        List<String> found = new ArrayList<>();
-        standby.details()
-                .settings()
-                .forEach((name, value) -> {
-                    String wanted = primary.details().settings().getOrDefault(name, value);
-                    if (!wanted.equals(value)) {
-                        found.add(
-                                "%s is '%s' here and '%s' on the primary"
-                                        .formatted(name, value, wanted));
-                    }
-                });
-        if (DataLoss.requiresStandbys(primary) && standby.server().synchronousNames().isBlank()) {
-            found.add("synchronous_standby_names is empty here, but not on the primary");
-        }
-        return found.stream()
-                .map(text ->
-                        new Trouble(
-                                Trouble.Code.SETTINGS_DIFFER,
-                                text,
-                                "use the same value on all hosts"))
-                .toList();
     }
 }

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.pgwatchdog.replication.fitness.ReportFindings;
 import org.pgwatchdog.replication.report.ReplayTime;
 import org.pgwatchdog.replication.rules.Details.Flag;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
@@ -673,8 +674,9 @@ public final class Succession {
                                                 && !one.has(Flag.RELOAD_FAILS)
                                                 && mayCatchUp(one)))
                         .toList();
+        List<Report> serving = withoutUnfit(candidates);
         Optional<Report> candidate =
-                candidates.stream().max(preference(new ReplayRanking(candidates, furthest)));
+                serving.stream().max(preference(new ReplayRanking(serving, furthest)));
         if (candidate.isPresent() && !candidate.get().hasAllOf(furthest)) {
             return new Step.CatchUp(candidate.get().backend(), furthest.backend());
         }
@@ -694,6 +696,21 @@ public final class Succession {
         return new Step.Promote(id);
     }
 
+    /// Leaves out the standbys that could not serve clients if another one could, even after a longer replay. A standby that has
+    /// already been chosen remains.
+    private List<Report> withoutUnfit(List<Report> candidates) {
+        boolean hasAlternative =
+                candidates.stream()
+                        .anyMatch(one -> Fitness.servesApplications(one) && Fitness.replays(one));
+        return candidates.stream()
+                .filter(one ->
+                        !hasAlternative
+                                || Fitness.servesApplications(one)
+                                || one.backend() == promoted
+                                || one.backend() == wish.preferred())
+                .toList();
+    }
+
     /// Orders equally safe successors, the best one last.
     private Comparator<Report> preference(ReplayRanking replay) {
         return Comparator.comparing(this::isForced)
@@ -707,6 +724,7 @@ public final class Succession {
                 .thenComparing(Fitness::servesApplications)
                 .thenComparingInt(one -> limits.rankOf(one.backend()))
                 .thenComparingInt(one -> -LogicalSlots.missingOn(one, wish.lastPrimary()).size())
+                .thenComparing(one -> ReportFindings.isFullySuitable(one, wish.lastPrimary()))
                 .thenComparing(replay.byReadiness())
                 .thenComparing(BY_LSN);
     }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.pgwatchdog.replication.fitness.ClusterFitness;
 
 /// Manages `synchronous_standby_names` on one primary, for one timeline. Each call of [#next] returns one step. The
 /// order of the steps keeps the [ClusterRecord] true at every moment.
@@ -46,6 +47,7 @@ public final class SynchronousSet {
     /// The standbys in the setting that this object has last written, or else in the setting that it found.
     private Set<Integer> listed;
 
+    private ClusterFitness fitness = new ClusterFitness(Evidence.NONE);
     private boolean written;
     private boolean maintenance;
     private Duration writtenAt = Duration.ZERO;
@@ -133,6 +135,11 @@ public final class SynchronousSet {
         maintenance = on;
     }
 
+    /// Sets the findings that show which standbys could not take part in a failover.
+    public void evidenceIs(Evidence evidence) {
+        fitness = new ClusterFitness(evidence);
+    }
+
     /// Records the outcome of [Step.Store].
     ///
     /// @param current the record that a majority has accepted, changed or not; [ClusterRecord#UNKNOWN] after a failure
@@ -185,7 +192,7 @@ public final class SynchronousSet {
         }
         return senders.isAnyAheadOf(own) || isBehindBound(own)
                 ? new Step.Store(record, record.forking(timeline))
-                : follow(now, own, wanted());
+                : follow(now, own, wanted(own));
     }
 
     /// Whether this primary was set back. No standby can follow it, so it would otherwise begin to commit alone before
@@ -219,12 +226,18 @@ public final class SynchronousSet {
                 || own.flushedBy(record.primary()) >= 0;
     }
 
-    private Set<Integer> wanted() {
+    /// A standby that could not take part in a failover would prevent it, because a commit may be only there. It is still better
+    /// than too few standbys, so it is left out only while enough others stream.
+    private Set<Integer> wanted(Confirmations own) {
         Set<Integer> selected = selection.selected();
         if (selected.isEmpty() && mode == SynchronousMode.STRICT) {
             return listed.isEmpty() ? others : listed;
         }
-        return selected;
+        Set<Integer> fit = new TreeSet<>(selected);
+        fit.removeIf(id -> fitness.asSynchronousStandby(id).isUnfit());
+        return fit.stream().filter(id -> own.flushedBy(id) >= 0).count() >= confirmations
+                ? fit
+                : selected;
     }
 
     private Step follow(Duration now, Confirmations own, Set<Integer> wanted) {

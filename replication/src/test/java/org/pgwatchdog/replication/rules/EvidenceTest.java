@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.replication.fitness.FailoverObstacles;
+import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.rules.HostFinding.Step;
 import org.pgwatchdog.replication.rules.Trouble.Code;
 
@@ -67,7 +69,9 @@ final class EvidenceTest {
                             host(0),
                             host(1, fails(step, 1), fails(step, 2)),
                             host(2, fails(step, 1), fails(step, 2)));
-            assertThat(verdict(evidence)).as("%s", step).isEqualTo("impossible");
+            assertThat(verdict(evidence))
+                    .as("%s", step)
+                    .isEqualTo(step == Step.BOOT ? "ready 1" : "impossible");
             assertThat(rehearse(evidence).successor()).isEqualTo(1);
             assertThat(evidence.objectionToSwitchover(1).isEmpty())
                     .as("%s", step)
@@ -91,9 +95,34 @@ final class EvidenceTest {
     }
 
     @Test
+    void theWitnessStoreCountsOnlyIfTheRemainingNodeCanUseIt() {
+        HostFinding denied = FindingKind.WITNESS_UNUSABLE.onHost("access is denied", "");
+        assertThat(verdict(pair(host(0), host(1)))).isEqualTo("ready 1");
+        assertThat(verdict(pair(host(0), host(1, denied)))).isEqualTo("impossible");
+        assertThat(verdict(pair(host(0, denied), host(1)))).isEqualTo("unknown");
+        assertThat(pair(host(0, denied), host(1, denied)).objectionToSwitchover(1)).isEmpty();
+    }
+
+    private static Evidence pair(Evidence.Host... hosts) {
+        return new Evidence(Reports.view(0, 0, 1), List.of(hosts), 0, 1, true);
+    }
+
+    @Test
+    void anUnfitNodeThatDoesNotYieldMakesTheElectionUncertain() {
+        Evidence evidence = ledBy(0, host(0), host(1), host(2, fails(Step.SERVE, ANY)));
+        var obstacles = new FailoverObstacles(evidence);
+        assertThat(verdict(obstacles.withPriorities(Map.of(0, 1, 1, 1, 2, 0))))
+                .isEqualTo("ready 1");
+        assertThat(verdict(obstacles.withPriorities(Map.of(0, 1, 1, 1, 2, 1))))
+                .isEqualTo("unknown");
+        assertThat(verdict(obstacles.withPriorities(Map.of(0, 1, 1, 0, 2, 0))))
+                .isEqualTo("unknown");
+    }
+
+    @Test
     void aFaultyPoolMattersIfItsNodeMayLead() {
         Evidence.Host faulty = host(2, fails(Step.SERVE, ANY));
-        assertThat(verdict(ledBy(0, host(0), host(1), faulty))).isEqualTo("unknown");
+        assertThat(verdict(ledBy(0, host(0), host(1), faulty))).isEqualTo("ready 1");
         assertThat(verdict(ledBy(1, host(0), host(1), faulty))).isEqualTo("ready 1");
         assertThat(verdict(ledBy(2, host(0), host(1), faulty))).isEqualTo("impossible");
     }

@@ -1,0 +1,72 @@
+package org.pgwatchdog.replication.fitness;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.pgwatchdog.replication.rules.Details.Flag;
+import org.pgwatchdog.replication.rules.HostFinding;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.SynchronousStandbys;
+import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.replication.rules.Trouble.Code;
+
+/// The findings that follow from the reports of the servers, and therefore need no check of their own.
+public final class ReportFindings {
+    private ReportFindings() {}
+
+    /// What would keep a standby from taking part in a failover although it may still stream. The texts are those of the report, so
+    /// that the status shows each problem once.
+    public static List<HostFinding> ofStandby(Report report) {
+        if (!report.is(Report.State.STANDBY)) {
+            return List.of();
+        }
+        List<HostFinding> found = new ArrayList<>();
+        Trouble trouble = report.trouble();
+        if (trouble.code() == Code.DISK_FULL) {
+            found.add(
+                    FindingKind.VOLUME_FULL.onBackend(
+                            report.backend(), trouble.cause(), trouble.remedy()));
+        }
+        report.details()
+                .warning(Code.CONFIGURATION_ERROR)
+                .filter(_ -> report.has(Flag.RELOAD_FAILS))
+                .map(error ->
+                        FindingKind.IGNORES_RELOADS.onBackend(
+                                report.backend(), error.cause(), error.remedy()))
+                .ifPresent(found::add);
+        return found;
+    }
+
+    /// The differences in the parameters on which replication depends.
+    public static List<HostFinding> differences(Report standby, Report primary) {
+        List<String> found = new ArrayList<>();
+        standby.details()
+                .settings()
+                .forEach((name, value) -> {
+                    String wanted = primary.details().settings().getOrDefault(name, value);
+                    if (!wanted.equals(value)) {
+                        found.add(
+                                "%s is '%s' here and '%s' on the primary"
+                                        .formatted(name, value, wanted));
+                    }
+                });
+        if (SynchronousStandbys.of(primary.server().synchronousNames()).count() > 0
+                && standby.server().synchronousNames().isBlank()) {
+            found.add("synchronous_standby_names is empty here, but not on the primary");
+        }
+        return found.stream()
+                .map(text ->
+                        FindingKind.SETTINGS_DIFFER.onBackend(
+                                standby.backend(), text, "use the same value on all hosts"))
+                .toList();
+    }
+
+    /// Whether no finding counts against this standby as the successor.
+    ///
+    /// @param standby a result of [ClusterFitness#mark]
+    public static boolean isFullySuitable(Report standby, Report primary) {
+        return !standby.has(Flag.NOT_READY)
+                && !standby.has(Flag.LESS_SUITABLE)
+                && Assessment.of(differences(standby, primary).stream(), FindingKind::asPrimary)
+                        .equals(Assessment.FIT);
+    }
+}
