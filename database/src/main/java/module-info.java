@@ -6,6 +6,8 @@ module org.pgwatchdog.database {
     requires org.slf4j;
 
     exports org.pgwatchdog.database;
+    exports org.pgwatchdog.database.messages to
+            org.pgwatchdog.replication;
     exports org.pgwatchdog.database.rebuild to
             org.pgwatchdog.replication;
 }

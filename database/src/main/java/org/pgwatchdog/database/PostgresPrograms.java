@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.pgwatchdog.command.Account;
 import org.pgwatchdog.command.CommandLine;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.CommandRunner;
 import org.pgwatchdog.command.progress.LongStep;
+import org.pgwatchdog.database.messages.ProgramFailure;
 
 /// PostgreSQL's own programs for one data directory, from the installation that last ran the server.
 ///
@@ -40,8 +40,6 @@ final class PostgresPrograms {
             " -c default_transaction_isolation=read\\ committed -c default_transaction_read_only=off"
                     + " -c idle_in_transaction_session_timeout=0 -c jit=off -c max_parallel_workers_per_gather=0 -c work_mem=64MB"
                     + " -c search_path=pg_catalog";
-
-    private static final Pattern ERROR = Pattern.compile("\\b(error|fatal|ERROR|FATAL): +");
 
     private final CommandRunner runner = new CommandRunner();
     private final DataDirectory data;
@@ -160,27 +158,14 @@ final class PostgresPrograms {
     /// @throws IOException with its complaint, if it has failed
     static String printed(String name, CommandOutcome outcome) throws IOException {
         if (!outcome.succeeded()) {
-            throw new IOException(name + " failed: " + complaint(outcome));
+            throw ProgramFailure.of(name, outcome);
         }
         return outcome.printed();
     }
 
-    /// Why a program has failed, in one line. Its last line is often only a hint.
+    /// Why a program has failed, in one line.
     static String complaint(CommandOutcome outcome) {
-        return switch (outcome) {
-            case CommandOutcome.NotStarted(String reason) -> reason;
-            case CommandOutcome.TimedOut(Duration limit, _, _) ->
-                    "did not finish within " + limit.toSeconds() + " s";
-            case CommandOutcome.Interrupted _ -> "it was interrupted";
-            case CommandOutcome.Exited _ ->
-                    outcome.printed()
-                            .lines()
-                            .map(line -> ERROR.split(line, -1))
-                            .filter(parts -> parts.length > 1)
-                            .map(parts -> CommandOutcome.printable(parts[parts.length - 1].strip()))
-                            .findFirst()
-                            .orElseGet(outcome::lastLine);
-        };
+        return ProgramFailure.reasonOf(outcome);
     }
 
     private CommandLine command(Path program, List<String> arguments) throws IOException {

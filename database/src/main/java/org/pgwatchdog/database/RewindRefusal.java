@@ -24,8 +24,8 @@ public final class RewindRefusal extends IOException {
     /// Recent releases of PostgreSQL put the name in quotation marks.
     private static final Pattern NO_FULL_PAGES = Pattern.compile("full_page_writes\"? must be");
 
-    private static final Pattern NO_CONNECTION_SLOT =
-            Pattern.compile("too many clients|remaining connection slots");
+    /// An error that the primary has sent, in any language. It says nothing about the target.
+    private static final Pattern OF_PRIMARY = Pattern.compile("pg_rewind: (error|fatal): .*\\S:  ");
 
     private final boolean permanent;
     private final boolean foreignFile;
@@ -60,11 +60,10 @@ public final class RewindRefusal extends IOException {
         if (NO_FULL_PAGES.matcher(printed).find()) {
             return permanent(cause, "set full_page_writes = on on all servers");
         }
-        if (NO_CONNECTION_SLOT.matcher(printed).find()) {
-            return temporary(cause, "close connections to the primary, or raise max_connections");
-        }
-        if (printed.contains("permission denied for function")) {
-            return temporary(cause, "run pgwatchdog doctor on the primary's host");
+        if (OF_PRIMARY.matcher(printed).find()) {
+            return temporary(
+                    cause,
+                    "check that the primary has a free connection, and run pgwatchdog doctor on its host");
         }
         return UNUSABLE_TARGET.matcher(printed).find() && !UNREADABLE_FILE.matcher(printed).find()
                 ? permanent(cause, "")

@@ -68,10 +68,11 @@ final class ServerLog {
     Optional<String> lastError(long from) {
         try (FileChannel file = FileChannel.open(known.orElse(fallback))) {
             file.position(Math.max(from, file.size() - TAIL_BYTES));
-            return CollectedLog.lastErrorIn(
-                    new String(
-                            Channels.newInputStream(file).readNBytes(TAIL_BYTES),
-                            StandardCharsets.UTF_8));
+            return new CollectedLog(data)
+                    .lastErrorIn(
+                            new String(
+                                    Channels.newInputStream(file).readNBytes(TAIL_BYTES),
+                                    StandardCharsets.UTF_8));
         } catch (IOException _) {
             return Optional.empty();
         }

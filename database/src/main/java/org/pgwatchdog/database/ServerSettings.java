@@ -20,6 +20,10 @@ record ServerSettings(DataDirectory data) {
     /// @throws IOException if the configuration has an error, which the message names
     String value(String name, String... assignments) throws IOException {
         List<String> words = withOptions("-C", name);
+        if (!name.equalsIgnoreCase("lc_messages")) {
+            // The configuration would override the C locale of the environment.
+            words.addAll(List.of("-c", "lc_messages=C"));
+        }
         for (String assignment : assignments) {
             words.addAll(List.of("-c", assignment));
         }

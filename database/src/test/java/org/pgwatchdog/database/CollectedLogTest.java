@@ -2,11 +2,17 @@ package org.pgwatchdog.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CollectedLogTest {
+    private static final String START =
+            "LOG:  starting PostgreSQL 17.2 on x86_64-pc-linux-gnu, compiled by gcc 12.2.0, 64-bit\n";
+
+    private final CollectedLog log = new CollectedLog(new DataDirectory(Path.of("/nonexistent")));
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -16,18 +22,13 @@ class CollectedLogTest {
             })
     void errorIsFoundInEachLogFormat(String line) {
         assertThat(
-                        CollectedLog.lastErrorIn(
-                                "LOG:  starting PostgreSQL 17.2\n"
-                                        + line
-                                        + "\nFATAL:  the database system is shutting down\n"))
+                        log.lastErrorIn(
+                                START + line + "\nFATAL:  the database system is shutting down\n"))
                 .contains("could not load server certificate");
     }
 
     @Test
     void errorOfAnEarlierStartIsIgnored() {
-        assertThat(
-                        CollectedLog.lastErrorIn(
-                                "PANIC:  could not write to file\nLOG:  starting PostgreSQL 17.2\n"))
-                .isEmpty();
+        assertThat(log.lastErrorIn("PANIC:  could not write to file\n" + START)).isEmpty();
     }
 }

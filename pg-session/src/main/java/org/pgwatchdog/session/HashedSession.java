@@ -130,6 +130,7 @@ final class HashedSession implements PgSession {
         if (method != AUTH_MD5 || request.remaining() < 4) {
             throw new ServerError(
                     "08004",
+                    "",
                     "the server requests an authentication method other than md5 (code "
                             + method
                             + "), which does not work with a password that is stored as an md5"
@@ -161,7 +162,7 @@ final class HashedSession implements PgSession {
                 out.write(message('Q', text(query)));
                 return rowsUntilReady();
             } catch (ServerError e) {
-                throw SessionException.ofServer(e.state, String.valueOf(e.getMessage()));
+                throw SessionException.ofServer(e.state, e.routine, String.valueOf(e.getMessage()));
             } catch (IOException e) {
                 throw cutoff.struck()
                         ? late(limit, FailureKind.DOWN)
@@ -270,24 +271,28 @@ final class HashedSession implements PgSession {
         return new Message(type, ByteBuffer.wrap(body));
     }
 
-    /// The fields `C` and `M` of an error message.
+    /// The fields `C`, `R` and `M` of an error message.
     private static ServerError error(Message message) {
         String state = "";
+        String routine = "";
         String text = "error without text";
         for (String field :
                 StandardCharsets.UTF_8.decode(message.body).toString().split("\0", -1)) {
             if (field.startsWith("C")) {
                 state = field.substring(1);
+            } else if (field.startsWith("R")) {
+                routine = field.substring(1);
             } else if (field.startsWith("M")) {
                 text = field.substring(1);
             }
         }
-        return new ServerError(state, text);
+        return new ServerError(state, routine, text);
     }
 
     private static SessionException failure(IOException cause, FailureKind kind) {
         return cause instanceof ServerError error
-                ? SessionException.ofServer(error.state, String.valueOf(error.getMessage()))
+                ? SessionException.ofServer(
+                        error.state, error.routine, String.valueOf(error.getMessage()))
                 : SessionException.of(cause, kind);
     }
 
@@ -315,10 +320,12 @@ final class HashedSession implements PgSession {
         @java.io.Serial private static final long serialVersionUID = 1L;
 
         private final String state;
+        private final String routine;
 
-        ServerError(String state, String message) {
+        ServerError(String state, String routine, String message) {
             super(message);
             this.state = state;
+            this.routine = routine;
         }
     }
 }

@@ -197,8 +197,8 @@ public final class LoginLine implements AutoCloseable {
 
     /// The time limit took effect much too late, because this process did not run.
     private static SQLException heldUp(Duration over) {
-        return new SQLException(
-                "this process was stalled for " + over.toMillis() + " ms during the login");
+        String text = "this process was stalled for " + over.toMillis() + " ms during the login";
+        return new SQLException(text, new SocketTimeoutException(text));
     }
 
     private static FailureKind kindOf(SQLException failure, LoginSockets sockets) {

@@ -3,13 +3,16 @@ package org.pgwatchdog.session;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.Serial;
+import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.util.PSQLException;
+import org.postgresql.util.ServerErrorMessage;
 
 /// A failed login or query. The message is for people and contains no secret.
 public final class SessionException extends Exception {
@@ -19,6 +22,7 @@ public final class SessionException extends Exception {
     private static final String REJECTED = "08004";
 
     private final String state;
+    private final String routine;
     private final boolean timeout;
     private final FailureKind kind;
 
@@ -28,7 +32,18 @@ public final class SessionException extends Exception {
             boolean timeout,
             FailureKind kind,
             @Nullable Throwable cause) {
+        this(message, state, routineOf(cause), timeout, kind, cause);
+    }
+
+    private SessionException(
+            String message,
+            String state,
+            String routine,
+            boolean timeout,
+            FailureKind kind,
+            @Nullable Throwable cause) {
         super(message, cause);
+        this.routine = routine;
         this.state = state;
         this.timeout = timeout;
         this.kind = kind;
@@ -61,12 +76,18 @@ public final class SessionException extends Exception {
         return REJECTED.equals(failure.getSQLState()) ? FailureKind.REFUSES : FailureKind.DOWN;
     }
 
-    /// The driver's message, with its cause where the driver only says "The connection attempt failed."
+    private static String routineOf(@Nullable Throwable failure) {
+        ServerErrorMessage error =
+                failure instanceof PSQLException driver ? driver.getServerErrorMessage() : null;
+        return error == null ? "" : Objects.requireNonNullElse(error.getRoutine(), "");
+    }
+
+    /// The driver's message with its cause, because for most network errors it only says "The connection attempt failed."
     private static String textOf(SQLException failure) {
         String text = String.valueOf(failure.getMessage());
-        boolean vague = text.endsWith("failed.") || text.contains("I/O error");
-        Throwable cause = failure.getCause();
-        return vague && cause instanceof IOException
+        return failure.getCause() instanceof IOException cause
+                        && !(cause instanceof ConnectException)
+                        && !text.contains(reasonOf(cause))
                 ? text.replaceFirst("[.]$", "") + ": " + reasonOf(cause)
                 : text;
     }
@@ -91,8 +112,9 @@ public final class SessionException extends Exception {
         return new SessionException(reasonOf(cause), "", isTimeout(cause), kind, cause);
     }
 
-    static SessionException ofServer(String state, String message) {
-        return new SessionException(message, state, false, FailureKind.ofServer(state), null);
+    static SessionException ofServer(String state, String routine, String message) {
+        return new SessionException(
+                message, state, routine, false, FailureKind.ofServer(state), null);
     }
 
     /// For callers that queue for logins themselves: their turn did not come in time.
@@ -130,6 +152,12 @@ public final class SessionException extends Exception {
     /// the driver's code for network errors (`08001`, `08006`).
     public Optional<String> sqlState() {
         return state.isEmpty() ? Optional.empty() : Optional.of(state);
+    }
+
+    /// The function in the server's source code that has reported the error; empty if the server has sent none. It
+    /// distinguishes errors with the same SQLSTATE, and is never translated.
+    public String routine() {
+        return routine;
     }
 
     /// True if the server refused only this statement: the session can still be used.

@@ -20,6 +20,17 @@ class SessionExceptionTest {
                 .hasMessage("The connection attempt failed: Connection reset");
     }
 
+    @Test
+    void theCauseIsAlsoAddedToATranslatedMessage() {
+        var failure =
+                new SQLException(
+                        "Der Verbindungsversuch schlug fehl.",
+                        "08001",
+                        new SocketException("reset"));
+        assertThat(SessionException.of(failure))
+                .hasMessage("Der Verbindungsversuch schlug fehl: reset");
+    }
+
     private static SQLException failed(Exception cause) {
         return new SQLException("The connection attempt failed.", "08001", cause);
     }

@@ -15,6 +15,8 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.hba.HbaRule;
 import org.pgwatchdog.replication.hba.HbaRule.Name;
 import org.pgwatchdog.replication.hba.Login;
+import org.pgwatchdog.replication.login.LoginProblem;
+import org.pgwatchdog.replication.login.ReplicationLogin;
 import org.pgwatchdog.replication.rules.SynchronousStandbys;
 
 /// What a running PostgreSQL of this host lacks for `manage_replication`, for `setup` and `doctor`. Asks it with `psql` as the
@@ -461,12 +463,23 @@ public final class Prerequisites {
     ///
     /// @return why that fails; empty if it does not
     public Optional<String> loginFailure(int source) {
+        return tryLogin(source).map(ReplicationLogin.Failure::reason);
+    }
+
+    /// The same with the kind of the failure. Only for the modules of pgwatchdog.
+    @SuppressWarnings("exports")
+    public Optional<ReplicationLogin.Failure> tryLogin(int source) {
         try {
-            ReplicationLogin.attempt(
-                    server, plan.upstream(plan.member(backend), plan.member(source), ""));
-            return Optional.empty();
-        } catch (IOException | StepFailure e) {
-            return Optional.of(String.valueOf(e.getMessage()));
+            ReplicationPlan.Member other = plan.member(source);
+            return new ReplicationLogin(
+                            server,
+                            plan.upstream(plan.member(backend), other, ""),
+                            plan.login(other, "pgwatchdog_doctor"))
+                    .attempt();
+        } catch (StepFailure e) {
+            return Optional.of(
+                    new ReplicationLogin.Failure(
+                            LoginProblem.LOCAL_FILE, String.valueOf(e.getMessage())));
         }
     }
 

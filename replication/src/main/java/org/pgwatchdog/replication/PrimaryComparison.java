@@ -1,6 +1,7 @@
 package org.pgwatchdog.replication;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -11,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.ReplicationPlan.Member;
 import org.pgwatchdog.replication.ServerProfile.Source;
+import org.pgwatchdog.replication.login.LoginProblem;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.SessionException;
 
@@ -144,7 +147,8 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
             if (primary.isPresent()) {
                 return primary.get().member();
             }
-            if (time.spent() || probes.stream().noneMatch(Probe::timedOut)) {
+            boolean timedOut = probes.stream().anyMatch(Probe::timedOut);
+            if (time.spent() || !timedOut) {
                 throw new IOException(
                         probes.stream()
                                 .map(one -> one.member().host() + ": " + one.obstacle())
@@ -152,7 +156,8 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
                                         Collectors.joining(
                                                 "; ",
                                                 "no other backend answers as a primary (",
-                                                ")")));
+                                                ")")),
+                        timedOut ? new TimeoutException() : null);
             }
         }
     }
@@ -176,12 +181,17 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
         for (String database : requirements.databases()) {
             try (Sql sql = session(plan, primary, database)) {
                 if (time.spent()) {
-                    throw new IOException("the time limit was reached");
+                    throw new InterruptedIOException();
                 }
                 requirements.addDatabase(database, source(sql));
             } catch (IOException e) {
                 unread.add(database);
-                reason = reason.isEmpty() ? String.valueOf(e.getMessage()) : reason;
+                if (reason.isEmpty()) {
+                    reason =
+                            LoginProblem.isTimeout(e)
+                                    ? Difference.OUT_OF_TIME
+                                    : "(" + e.getMessage() + ")";
+                }
             }
         }
         if (unread.isEmpty()) {
@@ -189,7 +199,7 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
         }
         return Optional.of(
                 Difference.notCompared(
-                        "the extensions and collations of these databases were not compared: %s%s (%s)"
+                        "the extensions and collations of these databases were not compared: %s%s %s"
                                 .formatted(
                                         unread.stream()
                                                 .limit(NAMES_MAX)

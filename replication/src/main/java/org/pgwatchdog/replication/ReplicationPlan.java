@@ -13,6 +13,7 @@ import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.slots.SlotPolicy;
 import org.pgwatchdog.session.Credential;
+import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.PoolPassword;
 
 /// Which databases there are, and how they log in at each other.
@@ -131,6 +132,12 @@ public record ReplicationPlan(
                 .matcher(conninfo)
                 .results()
                 .map(found -> found.group(1) == null ? found.group(2) : found.group(1));
+    }
+
+    /// An ordinary login of `replication_user` to that backend.
+    LoginTarget login(Member member, String applicationName) {
+        return new LoginTarget(
+                member.host(), member.port(), DATABASE, user, password, applicationName);
     }
 
     /// How a standby reaches that source.

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import org.pgwatchdog.database.ConfigurationFiles;
 import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.database.messages.ProgramFailure;
 import org.pgwatchdog.replication.ConfigurationChange.Effect;
 import org.pgwatchdog.replication.ConfigurationChange.Outcome;
 import org.pgwatchdog.replication.ServerProfile.Source;
@@ -104,8 +105,6 @@ public final class ServerConfigurator {
     }
 
     private static String reason(IOException e) {
-        return e instanceof FileSystemException
-                ? e.toString()
-                : String.valueOf(e.getMessage()).replaceFirst("^(psql|postgres) failed: ", "");
+        return e instanceof FileSystemException ? e.toString() : ProgramFailure.reasonOf(e);
     }
 }

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -21,6 +20,7 @@ import org.pgwatchdog.replication.ServerProfile.Source;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.fitness.ReportFindings;
 import org.pgwatchdog.replication.hba.HbaView;
+import org.pgwatchdog.replication.login.ReplicationLogin;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.replication.rules.HostFinding.Result;
@@ -40,10 +40,6 @@ public final class ServerReadiness {
 
     /// With less free space, a volume counts as full.
     private static final long FREE_MIN = 1 << 20;
-
-    /// The messages of `psql` that do not show whether the server would accept the login.
-    private static final Pattern NO_VERDICT =
-            Pattern.compile("timeout expired|did not finish|cancelled|the database system is");
 
     /// The files are read, because a session can have its own value, and a promotion is preceded by a reload.
     private static final String FILES =
@@ -246,25 +242,29 @@ public final class ServerReadiness {
 
     private Optional<HostFinding> follow(int successor) {
         try {
-            ReplicationLogin.attempt(server, database.upstream(successor, ""));
-            return Optional.empty();
-        } catch (IOException | StepFailure e) {
-            String cause =
-                    "backend %d cannot log in to backend %d for replication: %s"
-                            .formatted(
-                                    backend,
-                                    successor,
-                                    String.valueOf(e.getMessage())
-                                            .replaceFirst("^psql failed: ", ""));
-            return Optional.of(
-                    NO_VERDICT.matcher(cause).find()
-                            ? HostFinding.unchecked(Step.FOLLOW, successor, cause)
-                            : FindingKind.REPLICATION_REFUSED.onBackend(
-                                    successor,
-                                    cause,
-                                    "check pg_hba.conf of backend %d, and the password, VALID UNTIL and attributes of the role %s"
-                                            .formatted(successor, plan.user())));
+            return new ReplicationLogin(
+                            server,
+                            database.upstream(successor, ""),
+                            plan.login(plan.member(successor), ReplicationLogin.APPLICATION_NAME))
+                    .attempt()
+                    .map(failure ->
+                            cannotFollow(successor, failure.reason(), failure.isInconclusive()));
+        } catch (StepFailure e) {
+            return Optional.of(cannotFollow(successor, String.valueOf(e.getMessage()), false));
         }
+    }
+
+    private HostFinding cannotFollow(int successor, String reason, boolean inconclusive) {
+        String cause =
+                "backend %d cannot log in to backend %d for replication: %s"
+                        .formatted(backend, successor, reason);
+        return inconclusive
+                ? HostFinding.unchecked(Step.FOLLOW, successor, cause)
+                : FindingKind.REPLICATION_REFUSED.onBackend(
+                        successor,
+                        cause,
+                        "check pg_hba.conf of backend %d, and the password, VALID UNTIL and attributes of the role %s"
+                                .formatted(successor, plan.user()));
     }
 
     /// A standby that is ahead of its primary appears to stream, but does not replay the new commits.

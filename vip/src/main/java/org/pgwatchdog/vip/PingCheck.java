@@ -31,7 +31,10 @@ final class PingCheck {
     boolean answered(InetAddress address, TimeBudget budget, Duration pingLimit) {
         var command =
                 new CommandLine(
-                        "ping", program, List.of("-q", "-c1", "-W2", AddressText.of(address)));
+                                "ping",
+                                program,
+                                List.of("-q", "-c1", "-W2", AddressText.of(address)))
+                        .with("LC_ALL", "C");
         for (int tries = 0; tries < VipLimits.PING_TRIES_MAX && !budget.spent(); tries++) {
             CommandOutcome outcome = runner.run(command, budget.atMost(pingLimit));
             if (outcome.succeeded() && AVERAGE.matcher(outcome.printed()).find()) {

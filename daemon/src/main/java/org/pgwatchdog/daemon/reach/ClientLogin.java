@@ -44,6 +44,10 @@ final class ClientLogin {
 
     private static final String TOO_MANY_CONNECTIONS = "53300";
 
+    /// The functions of PostgreSQL that enforce the `CONNECTION LIMIT` of one role and of one database.
+    private static final List<String> OWN_LIMITS =
+            List.of("InitializeSessionUserId", "CheckMyDatabase");
+
     private ClientLogin() {}
 
     /// Makes one attempt. Blocks, with a limit.
@@ -108,8 +112,7 @@ final class ClientLogin {
         boolean noAnswer = e.kind() == FailureKind.DOWN && (e.isTimeout() || isUnreachable(e));
         return noAnswer
                 || e.kind() == FailureKind.PASSING
-                || (state.equals(TOO_MANY_CONNECTIONS)
-                        && !message.contains("too many connections for"))
+                || (state.equals(TOO_MANY_CONNECTIONS) && !OWN_LIMITS.contains(e.routine()))
                 || POOL_OUTAGES.stream().anyMatch(message::contains);
     }
 }

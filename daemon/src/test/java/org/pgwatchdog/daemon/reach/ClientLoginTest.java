@@ -59,6 +59,25 @@ class ClientLoginTest {
         }
     }
 
+    @Test
+    void onlyTheServersConnectionLimitIsAnOutageInAnyLanguage() throws Exception {
+        try (PostgresServer server = PostgresServer.startHere()) {
+            server.execute("ALTER SYSTEM SET max_connections = 6");
+            server.translateMessages();
+            server.execute("ALTER ROLE trusting CONNECTION LIMIT 0");
+            expect(server, "trusting", State.UNKNOWN, "для роли");
+            server.execute(
+                    "ALTER ROLE trusting CONNECTION LIMIT -1",
+                    "ALTER DATABASE postgres CONNECTION LIMIT 0");
+            expect(server, "trusting", State.UNKNOWN, "ВАЖНО");
+            server.execute("ALTER DATABASE postgres CONNECTION LIMIT -1");
+            server.configure("superuser_reserved_connections = 5");
+            try (AutoCloseable _ = server.crowd()) {
+                expect(server, "trusting", State.NOT_SERVED, "ВАЖНО");
+            }
+        }
+    }
+
     private static LoginTarget target(int port, String user) {
         return new LoginTarget("127.0.0.1", port, "postgres", user, PoolPassword.NONE, "test");
     }

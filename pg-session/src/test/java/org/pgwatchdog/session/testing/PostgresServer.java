@@ -23,6 +23,7 @@ public final class PostgresServer implements AutoCloseable {
     private final Optional<PostgresServer> primary;
     private final String name;
     private final int port;
+    private String environment = "";
 
     private PostgresServer(PostgresHost machine, Optional<PostgresServer> primary, String name) {
         this.machine = machine;
@@ -167,12 +168,24 @@ public final class PostgresServer implements AutoCloseable {
         restart();
     }
 
+    /// Restarts it with its messages in Russian, in which even the severities differ from English. The locale is an alias
+    /// of C.UTF-8, so that the machine need not have it.
+    public void translateMessages() throws Exception {
+        machine.run("ln -sfn /usr/lib/locale/C.utf8 " + machine.home() + "/ru_RU.UTF-8");
+        environment =
+                "unset LANGUAGE; export LC_ALL=ru_RU.UTF-8 LANG=ru_RU.UTF-8 LOCPATH="
+                        + machine.home()
+                        + "; ";
+        configure("lc_messages = 'ru_RU.UTF-8'");
+    }
+
     /// Starts it again, after [#kill] or [#stop], and waits until it serves. The last processes of a
     /// killed one may be in its way for a moment.
     public void restart() throws Exception {
         String listen = machine.isHere() ? "127.0.0.1" : "*";
         machine.run(
-                "for attempt in 1 2 3 4 5; do if "
+                environment
+                        + "for attempt in 1 2 3 4 5; do if "
                         + program("pg_ctl")
                         + " -D "
                         + data()

@@ -9,8 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.pgwatchdog.daemon.doctor.check.Check;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckRun;
@@ -90,19 +88,6 @@ class DoctorReportTest {
         assertThat(DoctorReport.parse(JsonParser.parseString(json).getAsJsonArray()).findings())
                 .extracting(CheckFinding::result)
                 .containsExactly(Result.WARN);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "psql failed: connection to server at pg1 failed: timeout expired, UNDECIDED",
-        "psql failed: did not finish within 10 s, UNDECIDED",
-        "the login timed out after 2000 ms, UNDECIDED",
-        "this process was stalled for 1200 ms during the login, UNDECIDED",
-        "psql failed: Connection refused, FAIL",
-        "psql failed: unrecognized configuration parameter transaction_timeout, FAIL"
-    })
-    void onlyATimeoutMakesAnErrorUndecided(String error, Result result) {
-        assertThat(CheckFinding.fail(error, "remedy").unlessTimeout().result()).isEqualTo(result);
     }
 
     @Test

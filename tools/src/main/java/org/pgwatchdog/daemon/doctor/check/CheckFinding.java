@@ -3,7 +3,6 @@ package org.pgwatchdog.daemon.doctor.check;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
-import java.util.regex.Pattern;
 import org.pgwatchdog.vip.aws.AwsProblem;
 
 /// One line of the report.
@@ -16,10 +15,6 @@ import org.pgwatchdog.vip.aws.AwsProblem;
 /// @param took the duration of the check
 public record CheckFinding(
         String check, Result result, OptionalInt code, String text, String remedy, Duration took) {
-    /// How the JDBC driver, libpq and the other modules describe a time limit that was reached. `psql` reports only text.
-    private static final Pattern TIMEOUT =
-            Pattern.compile(
-                    "timed out|timeout expired|no answer within|did not finish within|time limit was reached|was stalled for");
 
     public static CheckFinding ok(String text) {
         return of(Result.OK, OptionalInt.empty(), text, "");
@@ -47,11 +42,6 @@ public record CheckFinding(
                 OptionalInt.empty(),
                 text,
                 "run doctor again; if the check remains undecided: " + remedy);
-    }
-
-    /// Whether this error message says that a time limit was reached.
-    public static boolean isTimeout(String error) {
-        return TIMEOUT.matcher(error).find();
     }
 
     /// A failure with a code.
@@ -89,9 +79,9 @@ public record CheckFinding(
         return of(plain.result(), warning, plain.text(), plain.remedy());
     }
 
-    /// This problem, or [#asTimeout] if the error that its text quotes is a timeout.
-    public CheckFinding unlessTimeout() {
-        return isTimeout(text) ? asTimeout() : this;
+    /// This problem, or [#asTimeout] if a timeout has caused it.
+    public CheckFinding undecidedIf(boolean timedOut) {
+        return timedOut ? asTimeout() : this;
     }
 
     /// Whether an operator must act.

@@ -1,9 +1,8 @@
 package org.pgwatchdog.daemon.doctor.host;
 
-import java.util.stream.Stream;
+import org.pgwatchdog.replication.login.LoginProblem;
 
-/// Chooses the remedy for a failed login by its error message. `psql` reports no SQLSTATE for a login, so an unknown or
-/// translated message gets general advice.
+/// Chooses the remedy for a failed login.
 final class LoginRemedy {
     /// The remedy if the server has not answered.
     static final String UNREACHED =
@@ -12,40 +11,20 @@ final class LoginRemedy {
     private LoginRemedy() {}
 
     /// @param ofAuthentication the remedy if the server has rejected the user, the password or the database
-    static String of(String error, String ofAuthentication) {
-        if (has(error, "No space left", "quota exceeded")) {
-            return "free some space on the full file system; df -h and df -i show which one it is";
-        }
-        if (has(error, "Read-only file system", "Input/output error")) {
-            return "repair the file system, and mount it for writing";
-        }
-        if (has(
-                error,
-                "too many clients",
-                "too many connections",
-                "connection slots",
-                "max_wal_senders")) {
-            return "end some sessions, or raise the limit on connections";
-        }
-        if (has(error, "the database system is")) {
-            return "wait until the server has started, and run this again";
-        }
-        if (has(error, "permission denied for database")) {
-            return "grant the role CONNECT on that database";
-        }
-        if (has(
-                error,
-                "pg_hba.conf",
-                "authentication",
-                "password",
-                "does not exist",
-                "not permitted to log in")) {
-            return ofAuthentication;
-        }
-        return UNREACHED;
-    }
-
-    private static boolean has(String error, String... phrases) {
-        return Stream.of(phrases).anyMatch(error::contains);
+    static String of(LoginProblem problem, String ofAuthentication) {
+        return switch (problem) {
+            case TIMEOUT, UNREACHED -> UNREACHED;
+            case NOT_READY -> "wait until the server has started, and run this again";
+            case TOO_MANY_CONNECTIONS -> "end some sessions, or raise the limit on connections";
+            case DISK_FULL ->
+                    "free some space on the full file system; df -h and df -i show which one it is";
+            case SERVER_ERROR ->
+                    "see the server log, and check that the server's file systems are writable and have free space";
+            case LOCAL_FILE ->
+                    "check the permissions of the file, and that this host's file systems are writable and have free space";
+            case NO_CONNECT_PRIVILEGE -> "grant the role CONNECT on that database";
+            case REJECTED -> ofAuthentication;
+            case NOT_REPRODUCED -> "see the server log, and run this again";
+        };
     }
 }

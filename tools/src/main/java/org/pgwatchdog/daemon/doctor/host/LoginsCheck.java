@@ -12,6 +12,7 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.health.BackendProbe;
 import org.pgwatchdog.bridge.health.BackendSighting;
 import org.pgwatchdog.bridge.health.BackendTarget;
+import org.pgwatchdog.bridge.health.Login;
 import org.pgwatchdog.bridge.health.ProbeOutcome;
 import org.pgwatchdog.bridge.health.RoleSurvey;
 import org.pgwatchdog.daemon.bridge.BackendTargets;
@@ -20,7 +21,9 @@ import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
 import org.pgwatchdog.daemon.doctor.check.Fact;
 import org.pgwatchdog.daemon.wiring.UserFiles;
+import org.pgwatchdog.replication.login.LoginProblem;
 import org.pgwatchdog.session.FailureKind;
+import org.pgwatchdog.session.LoginTarget;
 
 /// `backend-logins`: each backend that answers accepts the logins of the bridge; otherwise a failover could not find
 /// the new primary. The check `backends` reports those that do not answer.
@@ -74,18 +77,38 @@ record LoginsCheck(WatchdogSettings settings, Fact<List<BackendSighting>> sighti
     }
 
     private static Optional<CheckFinding> timeout(int backend, ProbeOutcome outcome) {
-        return outcome instanceof ProbeOutcome.Failed(var reason, var timedOut, _)
-                        && (timedOut || CheckFinding.isTimeout(reason))
+        return outcome instanceof ProbeOutcome.Failed(var reason, var timedOut, _) && timedOut
                 ? Optional.of(
                         warn("backend " + backend + ": " + reason, LoginRemedy.UNREACHED)
                                 .asTimeout())
                 : Optional.empty();
     }
 
-    private static void role(BackendSighting sighting, List<CheckFinding> findings) {
+    private String roleRemedy(int backend) {
+        BackendTargets all = targets(settings);
+        BackendTarget target =
+                all.targets().stream().filter(one -> one.id() == backend).findFirst().orElseThrow();
+        return remedy(
+                target,
+                all.replication().isPossible() ? all.replication() : target.login(),
+                "correct sr_check_user, sr_check_password, sr_check_database, or pg_hba.conf");
+    }
+
+    private static String remedy(BackendTarget target, Login login, String ofAuthentication) {
+        var again =
+                new LoginTarget(
+                        target.host(),
+                        target.port(),
+                        login.database(),
+                        login.user(),
+                        login.password(),
+                        "pgwatchdog_doctor");
+        return LoginRemedy.of(LoginProblem.byRepeating(again), ofAuthentication);
+    }
+
+    private void role(BackendSighting sighting, List<CheckFinding> findings) {
         String refuses = "backend " + sighting.id() + " refuses sr_check_user, ";
-        String remedy =
-                "correct sr_check_user, sr_check_password, sr_check_database, or pg_hba.conf";
+
         sighting.problem()
                 .filter(failed -> failed.kind() == FailureKind.REFUSES)
                 .map(failed ->
@@ -94,12 +117,12 @@ record LoginsCheck(WatchdogSettings settings, Fact<List<BackendSighting>> sighti
                                         refuses
                                                 + "so it is queried as health_check_user instead: "
                                                 + failed.reason(),
-                                        LoginRemedy.of(failed.reason(), remedy))
+                                        roleRemedy(sighting.id()))
                                 : fail(
                                         refuses
                                                 + "so a failover cannot find the new primary: "
                                                 + failed.reason(),
-                                        LoginRemedy.of(failed.reason(), remedy)))
+                                        roleRemedy(sighting.id())))
                 .ifPresent(findings::add);
     }
 
@@ -114,8 +137,9 @@ record LoginsCheck(WatchdogSettings settings, Fact<List<BackendSighting>> sighti
                                     + target.id()
                                     + " refuses health_check_user, so the check only verifies that the server responds: "
                                     + failed.reason(),
-                            LoginRemedy.of(
-                                    failed.reason(),
+                            remedy(
+                                    target,
+                                    target.login(),
                                     "correct health_check_user, health_check_password, health_check_database, or pg_hba.conf")));
         }
     }

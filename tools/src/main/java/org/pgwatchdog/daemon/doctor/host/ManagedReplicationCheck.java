@@ -5,6 +5,7 @@ import static org.pgwatchdog.daemon.doctor.check.CheckFinding.okIfNone;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,9 +22,13 @@ import org.pgwatchdog.daemon.doctor.check.CheckRun;
 import org.pgwatchdog.daemon.failover.ReplicationWiring;
 import org.pgwatchdog.daemon.placement.BackendHosts;
 import org.pgwatchdog.daemon.wiring.UserFiles;
+import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.Prerequisites;
 import org.pgwatchdog.replication.ReplicationPlan;
+import org.pgwatchdog.replication.login.LoginProblem;
+import org.pgwatchdog.session.LoginTarget;
+import org.pgwatchdog.session.PoolPassword;
 import org.pgwatchdog.vip.TimeBudget;
 
 /// `replication`: the PostgreSQL of this host can follow each of the others and be rewound, and no backend needs an operator.
@@ -115,17 +120,37 @@ record ManagedReplicationCheck(
                                 "on the primary: ALTER ROLE " + plan.user() + " SUPERUSER"));
             }
         } catch (IOException e) {
+            LoginProblem problem = localProblem(server.data(), e);
             findings.add(
                     fail(
                                     name
                                             + " cannot be queried over its Unix-domain socket: "
                                             + e.getMessage(),
                                     LoginRemedy.of(
-                                            String.valueOf(e.getMessage()),
+                                            problem,
                                             "allow the owner of its data directory to connect: 'local all postgres peer' in pg_hba.conf"))
-                            .unlessTimeout());
+                            .undecidedIf(problem == LoginProblem.TIMEOUT));
         }
         return findings;
+    }
+
+    private static LoginProblem localProblem(DataDirectory data, IOException failure) {
+        try {
+            OptionalInt port = data.port();
+            return port.isEmpty()
+                    ? LoginProblem.UNREACHED
+                    : LoginProblem.ofPsql(
+                            failure,
+                            new LoginTarget(
+                                    data.socketDirectory().orElse("localhost"),
+                                    port.getAsInt(),
+                                    "postgres",
+                                    Files.getOwner(data.path()).getName(),
+                                    PoolPassword.NONE,
+                                    "pgwatchdog_doctor"));
+        } catch (IOException _) {
+            return LoginProblem.LOCAL_FILE;
+        }
     }
 
     private static Optional<CheckFinding> recommendation(
@@ -145,16 +170,19 @@ record ManagedReplicationCheck(
         String remedy =
                 "correct the pg_hba.conf of that backend, or the password and the VALID UNTIL of "
                         + plan.user();
-        return needs.loginFailure(other)
+        return needs.tryLogin(other)
                 .map(why ->
                         warn(
                                         name
                                                 + " cannot log in for replication to backend "
                                                 + other
                                                 + ": "
-                                                + why,
-                                        LoginRemedy.of(why, remedy))
-                                .unlessTimeout());
+                                                + why.reason(),
+                                        why.problem() == LoginProblem.NOT_REPRODUCED
+                                                ? "check max_wal_senders and the replication rules in the pg_hba.conf of that backend, and the attribute REPLICATION of "
+                                                        + plan.user()
+                                                : LoginRemedy.of(why.problem(), remedy))
+                                .undecidedIf(why.problem() == LoginProblem.TIMEOUT));
     }
 
     /// A backend on whose host there is no node, or only a native one.

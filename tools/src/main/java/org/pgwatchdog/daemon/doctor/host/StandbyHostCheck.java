@@ -14,6 +14,7 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.Difference;
 import org.pgwatchdog.replication.PrimaryComparison;
 import org.pgwatchdog.replication.ReplicationPlan;
+import org.pgwatchdog.replication.login.LoginProblem;
 import org.pgwatchdog.vip.TimeBudget;
 
 /// `standby-host`: this host has the primary's tablespace directories, software and configuration.
@@ -34,8 +35,7 @@ record StandbyHostCheck(WatchdogSettings settings) {
                                 PrimaryComparison.of(plan, backend, server, Map.of(), limit)));
             } catch (IOException e) {
                 // That is normal on the primary's host. Other checks report failed logins.
-                findings.add(
-                        notCompared("backend " + backend + " was not compared: " + e.getMessage()));
+                findings.add(notCompared(backend, e));
             }
         });
         return findings;
@@ -54,14 +54,15 @@ record StandbyHostCheck(WatchdogSettings settings) {
             case ERROR -> CheckFinding.fail(text, difference.remedy());
             case WARNING -> CheckFinding.warn(text, difference.remedy());
             case NOT_COMPARED ->
-                    CheckFinding.isTimeout(text)
+                    difference.isTimeout()
                             ? CheckFinding.warn(text, difference.remedy()).asTimeout()
                             : CheckFinding.skipped(text + "; " + difference.remedy());
         };
     }
 
-    static CheckFinding notCompared(String text) {
-        return CheckFinding.isTimeout(text)
+    static CheckFinding notCompared(int backend, IOException failure) {
+        String text = "backend " + backend + " was not compared: " + failure.getMessage();
+        return LoginProblem.isTimeout(failure)
                 ? CheckFinding.warn(text, LoginRemedy.UNREACHED).asTimeout()
                 : CheckFinding.skipped(text);
     }

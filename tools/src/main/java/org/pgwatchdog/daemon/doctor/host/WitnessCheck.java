@@ -13,6 +13,7 @@ import org.pgwatchdog.core.model.WitnessRecord;
 import org.pgwatchdog.daemon.doctor.check.Check;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.witness.WitnessStore;
+import org.pgwatchdog.replication.login.LoginProblem;
 
 /// `witness-store`: it writes only when the condition holds, answers in time, and both nodes use it. The writes go to a place of
 /// their own beside the record.
@@ -34,7 +35,7 @@ record WitnessCheck(WatchdogSettings settings) {
             return judge(place, record, Duration.ofNanos(System.nanoTime() - start)).alone();
         } catch (IOException failure) {
             return fail(place + ": " + WitnessStore.why(failure), remedy(place))
-                    .unlessTimeout()
+                    .undecidedIf(LoginProblem.isTimeout(failure))
                     .alone();
         }
     }

@@ -1,6 +1,7 @@
 package org.pgwatchdog.daemon.doctor.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.doctor.check.Result;
+import org.pgwatchdog.replication.login.LoginProblem;
+import org.pgwatchdog.session.LoginTarget;
+import org.pgwatchdog.session.PoolPassword;
 
 class LoginsCheckTest {
     private static final int STARTUP = 3 << 16;
@@ -30,7 +35,7 @@ class LoginsCheckTest {
     @Test
     void userThatIsRefusedMattersOnlyWhereThePrimaryIsSearchedFor() throws Exception {
         try (var backend = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
-            Thread.ofVirtual().start(() -> refuseAll(backend));
+            Thread.ofVirtual().start(() -> refuseAll(backend, "28000", "InitializeSessionUserId"));
             int port = backend.getLocalPort();
             assertThat(result(port, "ALLOW_TO_FAILOVER")).isEqualTo(Result.FAIL);
             assertThat(result(port, "ALWAYS_PRIMARY|DISALLOW_TO_FAILOVER")).isEqualTo(Result.OK);
@@ -50,17 +55,33 @@ class LoginsCheckTest {
             delimiter = '|',
             textBlock =
                     """
-                    could not write init file: No space left on device | free some space
-                    /tmp/query.sql: Read-only file system              | repair the file system
-                    sorry, too many clients already                    | end some sessions
-                    the database system is starting up                 | wait
-                    permission denied for database "postgres"          | grant the role CONNECT
-                    Connection refused                                 | check that the server is running
-                    Peer authentication failed for user "postgres"     | edit pg_hba.conf
-                    no pg_hba.conf entry for host "192.0.2.1"          | edit pg_hba.conf
+                    53100 | write_item               | free some space
+                    42501 | mdopenfork               | see the server log
+                    53300 | InitProcess              | end some sessions
+                    57P03 | ProcessStartupPacket     | wait
+                    42501 | CheckMyDatabase          | grant the role CONNECT
+                    28P01 | auth_failed              | edit pg_hba.conf
+                    28000 | ClientAuthentication     | edit pg_hba.conf
                     """)
-    void remedyFitsTheError(String error, String remedy) {
-        assertThat(LoginRemedy.of(error, "edit pg_hba.conf")).startsWith(remedy);
+    void remedyFitsTheError(String state, String routine, String remedy) throws IOException {
+        try (var backend = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            Thread.ofVirtual().start(() -> refuseAll(backend, state, routine));
+            var login =
+                    new LoginTarget(
+                            "127.0.0.1",
+                            backend.getLocalPort(),
+                            "postgres",
+                            "checker",
+                            PoolPassword.NONE,
+                            "test");
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() ->
+                            assertThat(
+                                            LoginRemedy.of(
+                                                    LoginProblem.byRepeating(login),
+                                                    "edit pg_hba.conf"))
+                                    .startsWith(remedy));
+        }
     }
 
     private Result result(int port, String flag) throws Exception {
@@ -88,18 +109,18 @@ class LoginsCheckTest {
         throw new IllegalStateException("the configuration is refused");
     }
 
-    private static void refuseAll(ServerSocket backend) {
+    private static void refuseAll(ServerSocket backend, String state, String routine) {
         while (!backend.isClosed()) {
             try (Socket client = backend.accept()) {
-                refuse(client);
+                refuse(client, state, routine);
             } catch (IOException _) {
                 // The client or the test has gone.
             }
         }
     }
 
-    /// Declines encryption, and answers the startup packet as PostgreSQL does an unknown role.
-    private static void refuse(Socket client) throws IOException {
+    /// Declines encryption, and answers the startup packet with this error.
+    private static void refuse(Socket client, String state, String routine) throws IOException {
         var in = new DataInputStream(client.getInputStream());
         while (true) {
             int length = in.readInt();
@@ -111,7 +132,8 @@ class LoginsCheckTest {
             client.getOutputStream().write('N');
         }
         byte[] fields =
-                "SFATAL\0VFATAL\0C28000\0Mrole \"nobody\" does not exist\0\0"
+                "SFATAL\0VFATAL\0C%s\0R%s\0Mabgelehnt\0\0"
+                        .formatted(state, routine)
                         .getBytes(StandardCharsets.UTF_8);
         client.getOutputStream()
                 .write(

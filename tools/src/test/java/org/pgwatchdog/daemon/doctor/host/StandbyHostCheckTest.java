@@ -2,15 +2,20 @@ package org.pgwatchdog.daemon.doctor.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.Result;
+import org.pgwatchdog.database.messages.ProgramFailure;
 import org.pgwatchdog.replication.Difference;
 import org.pgwatchdog.replication.Difference.Severity;
 import org.pgwatchdog.replication.PrimaryComparison;
 import org.pgwatchdog.replication.ReplicationPlan;
+import org.pgwatchdog.session.SessionException;
 
 final class StandbyHostCheckTest {
     @Test
@@ -32,10 +37,37 @@ final class StandbyHostCheckTest {
         assertThat(StandbyHostCheck.findings(1, comparison))
                 .extracting(CheckFinding::result)
                 .containsExactly(Result.UNDECIDED);
-        assertThat(StandbyHostCheck.notCompared("pg1: the login timed out after 2000 ms").result())
+        assertThat(
+                        StandbyHostCheck.notCompared(
+                                        1,
+                                        new IOException(
+                                                "pg1",
+                                                SessionException.late(Duration.ofSeconds(2))))
+                                .result())
                 .isEqualTo(Result.UNDECIDED);
-        assertThat(StandbyHostCheck.notCompared("pg1: it is a standby").result())
+        assertThat(
+                        StandbyHostCheck.notCompared(1, new IOException("pg1: it is a standby"))
+                                .result())
                 .isEqualTo(Result.SKIPPED);
+    }
+
+    @Test
+    void onlyATimeoutMakesAnErrorOfPsqlUndecided() {
+        assertThat(
+                        Stream.of(
+                                new CommandOutcome.TimedOut(Duration.ofSeconds(10), "", List.of()),
+                                new CommandOutcome.Exited(
+                                        2,
+                                        "psql: error: connection to server at pg1 failed: timeout expired"),
+                                new CommandOutcome.Exited(2, "psql: error: Connection refused"),
+                                new CommandOutcome.Exited(
+                                        3,
+                                        "ERROR:  unrecognized configuration parameter transaction_timeout")))
+                .map(outcome ->
+                        StandbyHostCheck.notCompared(1, ProgramFailure.of("psql", outcome))
+                                .result())
+                .containsExactly(
+                        Result.UNDECIDED, Result.UNDECIDED, Result.SKIPPED, Result.SKIPPED);
     }
 
     private static List<Result> results(Severity... severities) {
