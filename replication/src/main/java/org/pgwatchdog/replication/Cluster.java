@@ -103,6 +103,13 @@ public interface Cluster {
     /// Records an event of a failover or switchover, if this process keeps an event history.
     default void recordEvent(PromotionEvent code, String text) {}
 
+    /// Records the event [PromotionEvent#PRIMARY_CHANGED] with the outcome of the promotion.
+    ///
+    /// @param commitsKept whether the new primary is known to have all acknowledged commits
+    default void recordPromotion(PromotionSummary summary, boolean commitsKept, String text) {
+        recordEvent(PromotionEvent.PRIMARY_CHANGED, text);
+    }
+
     /// Whether this process is ending only to be started again.
     default boolean isRestarting() {
         return false;

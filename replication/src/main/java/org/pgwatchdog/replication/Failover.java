@@ -62,7 +62,7 @@ final class Failover {
         this.succession = new Succession(plan.names(), wish, limits);
         this.names = plan.names();
         this.mayAttach = mayAttach;
-        this.log = new PromotionLog(wish, cluster::recordEvent);
+        this.log = new PromotionLog(wish, cluster::recordEvent, cluster::recordPromotion);
         if (!cluster.hasDaemon(wish.lost())) {
             succession.unfenced();
         }

@@ -3,6 +3,8 @@ package org.pgwatchdog.replication;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -11,23 +13,33 @@ import org.pgwatchdog.replication.rules.Succession;
 import org.pgwatchdog.replication.rules.Succession.Step;
 
 /// Records the events of one [Failover] for `pgwatchdog explain --primary`. It has no influence on any decision. Only
-/// one thread may use it. [PromotionSummary] reads the texts of the cause, the loss and the result.
+/// one thread may use it.
 final class PromotionLog {
     /// The maximum number of recorded steps, so that a blocked failover cannot fill the event history.
     private static final int STEPS_MAX = 30;
 
     private final Succession.Wish wish;
     private final BiConsumer<PromotionEvent, String> events;
+    private final Outcomes outcomes;
     private final Set<String> steps = new HashSet<>();
     private boolean planned;
     private boolean started;
     private boolean compared;
     private boolean caughtUp;
     private int chosen = -1;
+    private OptionalLong lostBytes = OptionalLong.empty();
+    private boolean commitsKept;
 
-    PromotionLog(Succession.Wish wish, BiConsumer<PromotionEvent, String> events) {
+    /// See [Cluster#recordPromotion].
+    interface Outcomes {
+        void record(PromotionSummary summary, boolean commitsKept, String text);
+    }
+
+    PromotionLog(
+            Succession.Wish wish, BiConsumer<PromotionEvent, String> events, Outcomes outcomes) {
         this.wish = wish;
         this.events = events;
+        this.outcomes = outcomes;
     }
 
     /// Makes this the log of a switchover.
@@ -83,9 +95,9 @@ final class PromotionLog {
             return;
         }
         chosen = successor.backend();
-        events.accept(
-                PromotionEvent.PROMOTION_LOSS,
-                loss(successor, old(reports), lossBytes, keepsAllCommits));
+        lostBytes = exactLoss(successor, old(reports), lossBytes);
+        commitsKept = keepsAllCommits || lostBytes.equals(OptionalLong.of(0));
+        events.accept(PromotionEvent.PROMOTION_LOSS, loss(lossBytes));
         events.accept(
                 PromotionEvent.PROMOTION_CHOICE,
                 "promoting backend "
@@ -100,8 +112,10 @@ final class PromotionLog {
     void done(int primary) {
         if (primary == chosen) {
             boolean replaces = wish.lost() >= 0 && wish.lost() != primary;
-            events.accept(
-                    PromotionEvent.PRIMARY_CHANGED,
+            OptionalInt from = replaces ? OptionalInt.of(wish.lost()) : OptionalInt.empty();
+            outcomes.record(
+                    new PromotionSummary(kind(), from, primary, lostBytes),
+                    commitsKept,
                     "backend "
                             + primary
                             + (replaces ? " has replaced backend " + wish.lost() : " runs")
@@ -113,11 +127,16 @@ final class PromotionLog {
         return reports.getOrDefault(wish.lost(), Report.unknown(wish.lost()));
     }
 
+    private String kind() {
+        return planned ? "switchover" : wish.forced() ? "forced promotion" : "failover";
+    }
+
     private String cause(Map<Integer, Report> reports) {
         if (planned) {
-            return "switchover: backend " + wish.lost() + " was asked to hand over to a standby";
+            return kind() + ": backend " + wish.lost() + " was asked to hand over to a standby";
         }
-        return (wish.forced() ? "forced promotion: " : "failover: ")
+        return kind()
+                + ": "
                 + (wish.lost() < 0
                         ? "the cluster has no primary"
                         : "the primary has to be replaced; " + describe(old(reports)));
@@ -143,22 +162,28 @@ final class PromotionLog {
     }
 
     /// The loss is known only if the old primary can write no more WAL and the end of its WAL has been read.
-    private static String loss(Report successor, Report old, long bytes, boolean keepsAllCommits) {
+    private static OptionalLong exactLoss(Report successor, Report old, long bytes) {
         boolean isFinal =
                 switch (old.state()) {
                     case STOPPED, CRASHED_PRIMARY, CRASHED_STANDBY, STANDBY, STARTING ->
                             old.timeline() > 0;
                     default -> false;
                 };
-        if (isFinal && bytes == 0 && successor.hasAllOf(old)) {
-            return "no WAL is lost: the successor has all WAL of backend " + old.backend();
+        return isFinal && (bytes > 0 || successor.hasAllOf(old))
+                ? OptionalLong.of(bytes)
+                : OptionalLong.empty();
+    }
+
+    private String loss(long bytes) {
+        if (lostBytes.isPresent() && bytes == 0) {
+            return "no WAL is lost: the successor has all WAL of backend " + wish.lost();
         }
-        if (isFinal && bytes > 0) {
+        if (lostBytes.isPresent()) {
             return bytes
                     + " bytes of WAL are lost: no available standby has received them"
-                    + (keepsAllCommits ? ", and they contain no acknowledged commit" : "");
+                    + (commitsKept ? ", and they contain no acknowledged commit" : "");
         }
-        if (keepsAllCommits) {
+        if (commitsKept) {
             return "no acknowledged commit is lost, because replication is synchronous; the old primary may have later WAL";
         }
         return "the amount of lost WAL is unknown, because the old primary's final LSN could not be compared"

@@ -6,8 +6,7 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The outcome of a finished promotion. It is read from the texts of the [PromotionEvent]s, because event histories
-/// store nothing else. If the wording of these events changes, the former wording must remain readable here.
+/// The outcome of a finished promotion.
 ///
 /// @param kind `failover`, `switchover` or `forced promotion`
 /// @param from the former primary; empty if the cluster had none
@@ -20,7 +19,8 @@ public record PromotionSummary(String kind, OptionalInt from, int to, OptionalLo
     private static final Pattern RESULT =
             Pattern.compile("backend ([0-9]{1,9}) (?:runs|has replaced backend ([0-9]{1,9})) ");
 
-    /// Reads the texts of the events `PROMOTION_STARTED`, `PROMOTION_LOSS` and `PRIMARY_CHANGED`.
+    /// Reads the texts of the events `PROMOTION_STARTED`, `PROMOTION_LOSS` and `PRIMARY_CHANGED`. This is only for the
+    /// histories of earlier releases, which stored nothing else.
     ///
     /// @return empty if the cause or the result cannot be read
     public static Optional<PromotionSummary> read(String cause, String loss, String result) {

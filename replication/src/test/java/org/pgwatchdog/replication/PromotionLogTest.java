@@ -20,7 +20,8 @@ class PromotionLogTest {
     private final PromotionLog log =
             new PromotionLog(
                     new Succession.Wish(0, -1, false, Report.unknown(0)),
-                    (_, text) -> events.add(text));
+                    (_, text) -> events.add(text),
+                    (_, kept, _) -> events.add("commits kept: " + kept));
 
     private static Report standby(int backend, long lsn) {
         return new Report(
@@ -43,12 +44,16 @@ class PromotionLogTest {
         assertThat(events.getLast())
                 .isEqualTo(
                         "promoting backend 1 at LSN 0/20 on timeline 1, because it has the most WAL");
+        log.done(1);
+        assertThat(events).endsWith("commits kept: false");
     }
 
     @Test
     void noAcknowledgedCommitIsLostIfTheSuccessorIsProvenToHaveThem() {
         log.promoting(standby(1, 0x20), Map.of(0, Report.unknown(0), 1, standby(1, 0x20)), 0, true);
         assertThat(events.getFirst()).startsWith("no acknowledged commit is lost");
+        log.done(1);
+        assertThat(events).endsWith("commits kept: true");
     }
 
     @Test
@@ -58,7 +63,7 @@ class PromotionLogTest {
     }
 
     @Test
-    void theSummaryIsReadFromTheEvents() {
+    void theSummaryAgreesWithTheEvents() {
         Report stopped =
                 new Report(
                         0,
@@ -86,7 +91,15 @@ class PromotionLogTest {
     private static Optional<PromotionSummary> summary(
             Succession.Wish wish, boolean planned, Report old, long lossBytes) {
         Map<PromotionEvent, String> texts = new EnumMap<>(PromotionEvent.class);
-        var promotion = new PromotionLog(wish, texts::put);
+        List<PromotionSummary> recorded = new ArrayList<>();
+        var promotion =
+                new PromotionLog(
+                        wish,
+                        texts::put,
+                        (summary, _, text) -> {
+                            recorded.add(summary);
+                            texts.put(PromotionEvent.PRIMARY_CHANGED, text);
+                        });
         if (planned) {
             promotion.planned();
         }
@@ -94,9 +107,12 @@ class PromotionLogTest {
         promotion.start(reports);
         promotion.promoting(standby(1, 0x20), reports, lossBytes, false);
         promotion.done(1);
-        return PromotionSummary.read(
-                texts.getOrDefault(PromotionEvent.PROMOTION_STARTED, ""),
-                texts.getOrDefault(PromotionEvent.PROMOTION_LOSS, ""),
-                texts.getOrDefault(PromotionEvent.PRIMARY_CHANGED, ""));
+        Optional<PromotionSummary> read =
+                PromotionSummary.read(
+                        texts.getOrDefault(PromotionEvent.PROMOTION_STARTED, ""),
+                        texts.getOrDefault(PromotionEvent.PROMOTION_LOSS, ""),
+                        texts.getOrDefault(PromotionEvent.PRIMARY_CHANGED, ""));
+        assertThat(read).contains(recorded.getFirst());
+        return read;
     }
 }

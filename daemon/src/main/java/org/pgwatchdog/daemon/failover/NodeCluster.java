@@ -40,6 +40,7 @@ import org.pgwatchdog.replication.Cluster;
 import org.pgwatchdog.replication.EvidenceSource;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.PromotionEvent;
+import org.pgwatchdog.replication.PromotionSummary;
 import org.pgwatchdog.replication.RecordMember;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.rules.ClusterView;
@@ -435,6 +436,11 @@ final class NodeCluster implements Cluster, Nodes {
     @Override
     public void recordEvent(PromotionEvent code, String text) {
         node.notices().tell(code.name(), NoticeLevel.INFO, text);
+    }
+
+    @Override
+    public void recordPromotion(PromotionSummary summary, boolean commitsKept, String text) {
+        node.notices().tell(summary, commitsKept, text);
     }
 
     @Override

@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.pgwatchdog.core.effect.NoticeLevel;
+import org.pgwatchdog.replication.PromotionEvent;
+import org.pgwatchdog.replication.PromotionSummary;
 
 /// The last events of this node, in memory. Thread-safe. Followers are called on the thread that adds an event, in the
 /// order of the events, so they must only queue it.
@@ -44,6 +46,17 @@ public final class EventHistory {
                 takeover.toText(),
                 Optional.of(takeover),
                 Optional.empty());
+    }
+
+    /// Records a change of the primary that this node has carried out.
+    public synchronized void add(PromotionSummary summary, boolean commitsKept, String text) {
+        var promotion = new Promotion(wall.instant(), clock.next(), summary, commitsKept);
+        add(
+                PromotionEvent.PRIMARY_CHANGED.name(),
+                NoticeLevel.INFO,
+                text,
+                Optional.empty(),
+                Optional.of(promotion));
     }
 
     /// Records a change of the primary that another node knows of, unless it is known here. A change that precedes all

@@ -8,6 +8,7 @@ import org.pgwatchdog.core.effect.Effect;
 import org.pgwatchdog.core.effect.NoticeCode;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.logging.RepeatLimit;
+import org.pgwatchdog.replication.PromotionSummary;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,6 +61,12 @@ public final class NoticeLog {
         return lasting.lasting().stream()
                 .map(fact -> fact.substring(fact.indexOf('\n') + 1))
                 .toList();
+    }
+
+    /// Writes a change of the primary to the log and to the event history.
+    public void tell(PromotionSummary summary, boolean commitsKept, String text) {
+        history.add(summary, commitsKept, text);
+        LOG.info("{}", text);
     }
 
     public void tell(Effect.Notice notice) {

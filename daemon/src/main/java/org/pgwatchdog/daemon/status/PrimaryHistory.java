@@ -33,13 +33,20 @@ public final class PrimaryHistory {
             } else if (is(event, PromotionEvent.PROMOTION_LOSS)) {
                 loss = event.text();
             } else if (is(event, PromotionEvent.PRIMARY_CHANGED) && promotion.isEmpty()) {
-                promotion =
-                        PromotionSummary.read(cause, loss, event.text())
-                                .map(summary -> new Promotion(event.at(), event.stamp(), summary));
+                promotion = ofEarlierRelease(cause, loss, event);
             }
             promotion.ifPresent(one -> found.put(one.stamp(), event.with(one)));
         }
         return found.values().stream().skip(Math.max(0, found.size() - CHANGES_MAX)).toList();
+    }
+
+    /// Earlier releases stored only the texts of the events.
+    private static Optional<Promotion> ofEarlierRelease(
+            String cause, String loss, HistoryEntry result) {
+        boolean commitsKept =
+                loss.contains("no acknowledged commit") || loss.startsWith("no WAL is lost");
+        return PromotionSummary.read(cause, loss, result.text())
+                .map(summary -> new Promotion(result.at(), result.stamp(), summary, commitsKept));
     }
 
     private static boolean is(HistoryEntry event, PromotionEvent code) {

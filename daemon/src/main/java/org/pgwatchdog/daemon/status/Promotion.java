@@ -13,7 +13,9 @@ import org.pgwatchdog.replication.PromotionSummary;
 ///
 /// @param at when it ended, on the wall clock of the node that carried it out
 /// @param stamp the same moment on that node's hybrid clock; it identifies and orders the changes
-public record Promotion(Instant at, HybridTime stamp, PromotionSummary summary) {
+/// @param commitsKept whether the new primary is known to have all acknowledged commits
+public record Promotion(
+        Instant at, HybridTime stamp, PromotionSummary summary, boolean commitsKept) {
     /// For example `failover from backend 0 to backend 1 at 2026-01-31T11:00:00Z`.
     public String toText() {
         return HistoryEntry.plain(
@@ -34,7 +36,8 @@ public record Promotion(Instant at, HybridTime stamp, PromotionSummary summary) 
                 .put("kind", summary.kind())
                 .put("from", summary.from())
                 .put("to", summary.to())
-                .put("lostBytes", summary.lostBytes());
+                .put("lostBytes", summary.lostBytes())
+                .put("commitsKept", commitsKept);
     }
 
     /// Reads the result of [#toJson].
@@ -50,6 +53,7 @@ public record Promotion(Instant at, HybridTime stamp, PromotionSummary summary) 
                         json.whole("to"),
                         json.optional("lostBytes", json::wholeLong)
                                 .map(OptionalLong::of)
-                                .orElse(OptionalLong.empty())));
+                                .orElse(OptionalLong.empty())),
+                json.flag("commitsKept"));
     }
 }

@@ -232,9 +232,9 @@ function showFailover(forecast) {
 /** Shows the failovers and switchovers of PostgreSQL, newest first. */
 function showPrimaryChanges(changes = []) {
   $("primaries").hidden = !changes.length;
-  $("primaries").querySelector("tbody").replaceChildren(...changes.map(({at, kind, from, to, lostBytes}) => el("tr", "",
+  $("primaries").querySelector("tbody").replaceChildren(...changes.map(({at, kind, from, to, lostBytes, commitsKept}) => el("tr", "",
     ...[when(at), word(kind), from === null ? "no primary" : `PostgreSQL ${from}`, `PostgreSQL ${to}`,
-      lostBytes === null ? "unknown" : lostBytes ? bytes(lostBytes) : "none"].map(text => el("td", "", text)))));
+      lostBytes === 0 ? "none" : [lostBytes && bytes(lostBytes), commitsKept && "no acknowledged commit"].filter(Boolean).join(", ") || "unknown"].map(text => el("td", "", text)))));
 }
 
 /** Draws who is served by whom, and whom this node hears. */

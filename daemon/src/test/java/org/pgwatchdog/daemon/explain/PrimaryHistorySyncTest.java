@@ -71,6 +71,16 @@ class PrimaryHistorySyncTest {
     }
 
     @Test
+    void theOutcomeDoesNotDependOnTheTextOfItsEvent() {
+        var summary = new PromotionSummary("failover", OptionalInt.of(0), 1, OptionalLong.empty());
+        leader.add(summary, true, "any text");
+        sync((_, question) -> answer(leader, HistoryQuestion.parse(question))).check(1, PEER);
+        await().until(() -> changes(here).size() == 1);
+        assertThat(changes(here).getFirst().summary()).isEqualTo(summary);
+        assertThat(changes(here).getFirst().commitsKept()).isTrue();
+    }
+
+    @Test
     void aNodeOfAnEarlierReleaseReportsItsLatestPromotion() {
         failOver(leader, 0, 1);
         failOver(leader, 1, 2);

@@ -47,7 +47,8 @@ class StatusDocumentTest {
             new Promotion(
                     NOW,
                     new HybridTime(NOW.toEpochMilli(), 0),
-                    new PromotionSummary("failover", OptionalInt.of(1), 2, OptionalLong.of(96)));
+                    new PromotionSummary("failover", OptionalInt.of(1), 2, OptionalLong.of(96)),
+                    true);
 
     private static final KnownProblem CHANGED =
             new KnownProblem(8, "it leads to eni-2", "find out who");
@@ -79,7 +80,7 @@ class StatusDocumentTest {
         assertThat(document(Samples.snapshot(WatchdogState.LEADER)).toJson())
                 .containsSubsequence(
                         "\"primaryChanges\":[{\"at\":\"2026-01-31T12:00:00Z\"",
-                        "\"kind\":\"failover\",\"from\":1,\"to\":2,\"lostBytes\":96}]");
+                        "\"kind\":\"failover\",\"from\":1,\"to\":2,\"lostBytes\":96,\"commitsKept\":true}]");
     }
 
     @Test

@@ -455,6 +455,16 @@ final class StatusText {
         };
     }
 
+    private static String lostWal(Status.PrimaryChange change) {
+        Long lost = change.lostBytes();
+        if (lost == null) {
+            return change.commitsKept() ? "no acknowledged commit" : "unknown";
+        }
+        return lost == 0
+                ? "none"
+                : bytes(lost) + (change.commitsKept() ? ", no acknowledged commit" : "");
+    }
+
     private void primaryChanges() {
         if (status.primaryChanges().isEmpty()) {
             return;
@@ -462,12 +472,11 @@ final class StatusText {
         var table = new TextTable(List.of("PRIMARY CHANGED", "FROM", "TO", "LOST WAL", "KIND"));
         for (Status.PrimaryChange change :
                 status.primaryChanges().stream().limit(PRIMARY_CHANGES_MAX).toList()) {
-            Long lost = change.lostBytes();
             table.row()
                     .cell(time(change.at()))
                     .cell(orDash(change.from()))
                     .cell(Integer.toString(change.to()))
-                    .cell(lost == null ? "unknown" : lost == 0 ? "none" : bytes(lost))
+                    .cell(lostWal(change))
                     .cell(change.kind());
         }
         text.append('\n');

@@ -364,8 +364,14 @@ public record Status(
     ///
     /// @param from null if the cluster had no primary
     /// @param lostBytes null if the amount of lost WAL is unknown
+    /// @param commitsKept whether the new primary is known to have all acknowledged commits
     public record PrimaryChange(
-            String at, String kind, @Nullable Integer from, int to, @Nullable Long lostBytes) {}
+            String at,
+            String kind,
+            @Nullable Integer from,
+            int to,
+            @Nullable Long lostBytes,
+            boolean commitsKept) {}
 
     public record Takeover(Phases phasesMs) {}
 

@@ -470,6 +470,20 @@ class StatusTextTest {
                         """);
     }
 
+    @Test
+    void aLossWithoutAcknowledgedCommitsIsNotUnknown() {
+        String members =
+                """
+                backends:[],primaryChanges:[
+                {at:'2026-01-31T11:30:00Z',kind:failover,from:2,to:0,lostBytes:null,commitsKept:true},
+                {at:'2026-01-31T11:20:00Z',kind:failover,from:1,to:2,lostBytes:96,commitsKept:true}]
+                """;
+        assertThat(text(json("null", "null", "null", "[]").replace("\"backends\":[]", members)))
+                .contains(
+                        "0   no acknowledged commit  ",
+                        "2   96 B, no acknowledged commit  failover");
+    }
+
     private static String withFailover(String state, String trouble, String failover) {
         String members =
                 """
