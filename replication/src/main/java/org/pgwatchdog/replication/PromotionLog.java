@@ -198,7 +198,9 @@ final class PromotionLog {
                     case PROMOTING -> "is leaving recovery";
                     case STARTING -> "is starting";
                     case STOPPED -> "is shut down";
-                    case CRASHED_PRIMARY, CRASHED_STANDBY -> "has crashed";
+                    case CRASHED_PRIMARY -> "has crashed";
+                    // Also a server that was shut down cleanly and awaits its restart.
+                    case CRASHED_STANDBY -> "is not running";
                     case EMPTY -> "has an empty data directory";
                     case REPAIRING, AWAITS_COPY, DAMAGED -> "has no usable data directory";
                     case UNKNOWN -> "does not respond";

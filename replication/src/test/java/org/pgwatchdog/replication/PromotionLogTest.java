@@ -57,6 +57,12 @@ class PromotionLogTest {
     }
 
     @Test
+    void aServerThatAwaitsItsRestartIsNotSaidToHaveCrashed() {
+        log.start(Map.of(0, Report.of(0, Report.State.CRASHED_STANDBY)));
+        assertThat(events.getFirst()).endsWith("backend 0 is not running");
+    }
+
+    @Test
     void aPrimaryThatWasNotPromotedHereIsNoChange() {
         log.done(1);
         assertThat(events).isEmpty();

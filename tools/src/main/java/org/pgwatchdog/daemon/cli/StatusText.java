@@ -449,7 +449,8 @@ final class StatusText {
         return switch (known.state()) {
             case "primary" -> "writes";
             case "standby" -> known.streaming() ? follows : "receives nothing";
-            case "crashed-primary", "crashed-standby" -> "crashed";
+            case "crashed-primary" -> "crashed";
+            case "crashed-standby" -> "not running";
             case "unknown" -> "no answer";
             default -> known.state().replace('-', ' ');
         };
