@@ -16,6 +16,7 @@ import org.pgwatchdog.daemon.peer.RequestType.Codec;
 import org.pgwatchdog.daemon.peer.RequestType.Tls;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
+import org.pgwatchdog.replication.planned.UnknownRequest;
 import org.pgwatchdog.replication.report.Measurements;
 import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.Report;
@@ -32,9 +33,6 @@ public final class OrderJson {
                     .registerTypeAdapter(Measurements.class, omitting(Measurements.NONE))
                     .create();
 
-    /// Other releases recognize this text, so it must not change.
-    private static final String UNKNOWN = "this version knows no such ";
-
     /// The request that carries an order. It has no prefix, so it also receives the requests of unknown types. An empty reply
     /// means that the node is not responsible for the order.
     static final RequestType<Order, Reply> REQUEST =
@@ -50,7 +48,7 @@ public final class OrderJson {
 
     /// Whether this reply comes from an earlier release, which lacks the kind of the order.
     static boolean isNotUnderstood(Reply reply) {
-        return reply.failure().cause().startsWith(UNKNOWN);
+        return UnknownRequest.isCauseOf(reply);
     }
 
     /// A later release may have more values.
@@ -116,7 +114,7 @@ public final class OrderJson {
             return Objects.requireNonNull(GSON.fromJson(json, type));
         } catch (RuntimeException wrong) { // Gson wraps what a record's constructor throws.
             throw new IllegalArgumentException(
-                    UNKNOWN + type.getSimpleName().toLowerCase(Locale.ROOT), wrong);
+                    UnknownRequest.TEXT + type.getSimpleName().toLowerCase(Locale.ROOT), wrong);
         }
     }
 }

@@ -22,8 +22,6 @@ import org.pgwatchdog.wire.legacy.LegacyHeartbeatCodec;
 /// @param own this node's `watchdog_protocol`
 public record ProtocolMismatch(
         Protocol own, PeerAuthentication authentication, PeerSecurity.Notices notices) {
-    /// Each report contains this text.
-    public static final String MARK = "uses the watchdog protocol of Pgpool-II";
 
     /// The bytes before the JSON document in a packet of the current protocol.
     private static final int HEADER_BYTES = 9;
@@ -91,7 +89,7 @@ public record ProtocolMismatch(
         notices.tell(
                 NoticeLog.PROTOCOL_MISMATCH,
                 NoticeLevel.ERROR,
-                "the watchdog at %s %s %s (see docs/legacy.md)"
-                        .formatted(source.getHostAddress(), MARK, difference));
+                "the watchdog at %s uses the watchdog protocol of Pgpool-II %s (see docs/legacy.md)"
+                        .formatted(source.getHostAddress(), difference));
     }
 }

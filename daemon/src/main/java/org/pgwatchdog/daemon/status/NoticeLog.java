@@ -56,10 +56,14 @@ public final class NoticeLog {
         this.history = history;
     }
 
+    /// A lasting problem, with the code of its event.
+    public record Problem(String code, String text) {}
+
     /// The lasting problems that are not over, however long ago they were written.
-    public List<String> problems() {
+    public List<Problem> problems() {
         return lasting.lasting().stream()
-                .map(fact -> fact.substring(fact.indexOf('\n') + 1))
+                .map(fact -> fact.split("\n", 2))
+                .map(parts -> new Problem(parts[0], parts[1]))
                 .toList();
     }
 

@@ -49,7 +49,7 @@ public record StatusDocument(
         Function<NodeId, Optional<Boolean>> pgpoolUp,
         Function<NodeId, List<String>> duplicates,
         Instant at,
-        List<String> problems,
+        List<NoticeLog.Problem> problems,
         Duration uptime,
         Optional<PrimaryAddressReport> primaryAddress) {
     public StatusDocument {
@@ -118,7 +118,8 @@ public record StatusDocument(
                 .put("noPrimary", backends.replication().vacancy().map(HistoryEntry::plain))
                 .put("failover", backends.replication().failoverJson())
                 .put("lastTakeover", lastTakeover.map(StatusDocument::takeoverJson))
-                .put("problems", problems)
+                .put("problems", problems.stream().map(NoticeLog.Problem::text).toList())
+                .put("problemCodes", problems.stream().map(NoticeLog.Problem::code).toList())
                 .put(
                         "primaryChanges",
                         primaryChanges.get().stream().map(Promotion::toJson).toList())

@@ -27,7 +27,9 @@ class NoticeLogTest {
     void refusalIsAProblemAsLongAsItComesAgain() {
         tell(NoticeCode.PEER_REFUSED_US, "node 0 refuses this node");
         tell(NoticeCode.STATE_CHANGED, "from JOINING to INITIALIZING");
-        assertThat(notices.problems()).containsExactly("node 0 refuses this node");
+        assertThat(notices.problems())
+                .map(NoticeLog.Problem::text)
+                .containsExactly("node 0 refuses this node");
     }
 
     @Test

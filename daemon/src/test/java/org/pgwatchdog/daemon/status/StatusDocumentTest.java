@@ -570,7 +570,7 @@ class StatusDocumentTest {
                 node -> node.equals(NodeId.of(1)) ? Optional.of(false) : Optional.empty(),
                 node -> node.value() == 1 ? List.of("192.0.2.14") : List.of(),
                 NOW,
-                List.of("node 0 refuses this node"),
+                List.of(new NoticeLog.Problem("PEER_REFUSED_US", "node 0 refuses this node")),
                 Duration.ofSeconds(90),
                 Optional.empty());
     }

@@ -38,9 +38,6 @@ public final class Preparation {
 
     private static final Duration PAUSE = Duration.ofMillis(300);
 
-    /// How an earlier release rejects an unknown request.
-    private static final String NOT_UNDERSTOOD = "this version knows no such ";
-
     private final Function<Order, Reply> node;
     private final Consumer<String> progress;
     private final boolean mustProceed;
@@ -107,7 +104,7 @@ public final class Preparation {
                 leaves && (mustProceed || first.failure().code() == Trouble.Code.STEP_FAILED);
         if (first.succeeded()
                 ? first.lastPrimary() == null
-                : isLeftToLeader || first.failure().cause().contains(NOT_UNDERSTOOD)) {
+                : isLeftToLeader || UnknownRequest.isCauseOf(first)) {
             return request;
         }
         TimeLimit evidence = new TimeLimit(EVIDENCE_AGE);

@@ -237,13 +237,14 @@ abstract class DatabaseStep extends DaemonCommand {
     /// The remedy of a problem often is the command that has just failed. It remains only if it says what to do first.
     private static Trouble withoutAdviceToRepeat(Order order, Trouble trouble) {
         String command = order.kind().isRebuild() ? "database copy" : "database follow";
-        if (!trouble.remedy().contains(command) || trouble.code() == Trouble.Code.NEEDS_REWIND) {
+        if (!trouble.remedy().contains(command)
+                || trouble.code() == Trouble.Code.NEEDS_REWIND
+                || trouble.code() == Trouble.Code.COPY_FAILED) {
             return trouble;
         }
         String rest =
                 Stream.of(trouble.remedy().split("; ", -1))
-                        .filter(advice ->
-                                !advice.contains(command) || advice.startsWith("correct "))
+                        .filter(advice -> !advice.contains(command))
                         .collect(Collectors.joining("; "));
         return new Trouble(
                 trouble.code(),

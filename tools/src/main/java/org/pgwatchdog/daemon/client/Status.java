@@ -32,13 +32,15 @@ public record Status(
         @Nullable Failover failover,
         @Nullable Takeover lastTakeover,
         List<PrimaryChange> primaryChanges,
-        List<String> problems) {
+        List<String> problems,
+        List<String> problemCodes) {
     private static final Gson GSON = new Gson();
 
     public Status {
         backends = requireNonNullElse(backends, List.of());
         primaryChanges = requireNonNullElse(primaryChanges, List.of());
         problems = requireNonNullElse(problems, List.of());
+        problemCodes = requireNonNullElse(problemCodes, List.of());
     }
 
     /// Reads the data of the daemon's answer.

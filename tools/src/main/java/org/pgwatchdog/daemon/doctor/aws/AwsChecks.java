@@ -13,6 +13,7 @@ import org.pgwatchdog.vip.aws.AwsVipSettings;
 import org.pgwatchdog.vip.aws.ElasticIp;
 import org.pgwatchdog.vip.aws.HostedRecord;
 import org.pgwatchdog.vip.aws.RouteTables;
+import org.pgwatchdog.vip.aws.imds.InstanceMetadata;
 
 /// The checks for the configured AWS methods. Owns their connections.
 public final class AwsChecks implements AutoCloseable {
@@ -140,9 +141,7 @@ public final class AwsChecks implements AutoCloseable {
     private boolean isLate(CheckFinding found) {
         int code = found.code().orElse(0);
         boolean isTimeout = code == Code.TIMEOUT.number() || code == Code.TIMEOUT.warning();
-        boolean isOfMetadata =
-                found.text().contains(" was not answered")
-                        || found.text().contains("no time was left for the request");
+        boolean isOfMetadata = InstanceMetadata.isTimeoutIn(found.text());
         return found.isBad() && (isOfMetadata || (isTimeout && scene.isSlow()));
     }
 

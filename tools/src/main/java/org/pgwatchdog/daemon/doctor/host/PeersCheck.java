@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
-import org.pgwatchdog.daemon.peer.ProtocolMismatch;
+import org.pgwatchdog.daemon.status.NoticeLog;
 
 /// `peers`: what the running daemon knows about the other nodes. An open `wd_port` does not show that a node has joined.
 final class PeersCheck {
@@ -23,7 +23,14 @@ final class PeersCheck {
     /// The lasting problems that the daemon has reported, and a missing quorum.
     static List<CheckFinding> findings(Status status) {
         List<CheckFinding> found = new ArrayList<>();
-        status.problems().forEach(problem -> found.add(fail(problem, remedyFor(problem))));
+        List<String> codes = status.problemCodes();
+        for (int index = 0; index < status.problems().size(); index++) {
+            // A daemon of an earlier release sends no codes.
+            found.add(
+                    fail(
+                            status.problems().get(index),
+                            index < codes.size() ? remedyFor(codes.get(index)) : COMPARE));
+        }
         boolean isSettled =
                 status.nodes().stream()
                         .filter(node -> !node.hasJoined() && !status.isLocal(node))
@@ -57,12 +64,11 @@ final class PeersCheck {
         return absentMs >= SETTLING.toMillis();
     }
 
-    private static String remedyFor(String problem) {
-        if (problem.contains(ProtocolMismatch.MARK)) {
-            return "use the same watchdog_protocol on all nodes";
-        }
-        return problem.contains("duplicate")
-                ? "let only one host run as that node"
-                : "check wd_authkey first, which must be the same on all nodes";
+    private static String remedyFor(String code) {
+        return switch (code) {
+            case NoticeLog.PROTOCOL_MISMATCH -> "use the same watchdog_protocol on all nodes";
+            case NoticeLog.DUPLICATE_NODE -> "let only one host run as that node";
+            default -> "check wd_authkey first, which must be the same on all nodes";
+        };
     }
 }

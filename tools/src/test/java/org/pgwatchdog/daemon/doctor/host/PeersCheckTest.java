@@ -9,7 +9,7 @@ import org.pgwatchdog.bridge.conf.OldRelease;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.Result;
-import org.pgwatchdog.daemon.peer.ProtocolMismatch;
+import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.wiring.PoolProgram;
 
 /// `doctor` on a node whose peer has an open port, but does not join.
@@ -46,7 +46,7 @@ class PeersCheckTest {
 
     @Test
     void anotherProtocolIsNotBlamedOnTheKey() {
-        Status status = status("DEAD", 0, 900, "\"it " + ProtocolMismatch.MARK + " 3.3 and 3.4\"");
+        Status status = status("DEAD", 0, 900, NoticeLog.PROTOCOL_MISMATCH);
 
         assertThat(PeersCheck.findings(status).getFirst().remedy())
                 .contains("watchdog_protocol")
@@ -69,7 +69,7 @@ class PeersCheckTest {
     private static Status status(String peer, int inStateMs, int uptimeMs, String problems) {
         String json =
                 """
-                {"local": {"id": 0, "uptimeMs": %d}, "quorum": {"code": -1}, "problems": [%s],
+                {"local": {"id": 0, "uptimeMs": %d}, "quorum": {"code": -1}, "problems": [%s], "problemCodes": [%<s],
                  "nodes": [{"id": 0, "host": "a", "wdPort": 9000, "state": "LEADER"},
                            {"id": 1, "host": "b", "wdPort": 9000, "state": "%s", "inStateMs": %d}]}
                 """

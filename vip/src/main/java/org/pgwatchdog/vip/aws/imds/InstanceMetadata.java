@@ -27,6 +27,9 @@ import org.pgwatchdog.vip.aws.api.FaultKind;
 /// proxy. Plain HTTP, because the service offers nothing else. Thread-safe; blocks for the given limit at most, and for
 /// one request never longer than [#REQUEST_MAX].
 public final class InstanceMetadata {
+    private static final String NO_TIME_LEFT = "no time was left for the request";
+    private static final String NOT_ANSWERED = " was not answered";
+
     /// The address of the service on every instance.
     public static final URI ADDRESS = URI.create("http://169.254.169.254");
 
@@ -181,7 +184,7 @@ public final class InstanceMetadata {
     private ApiResult<String> interruptibly(
             String verb, String path, String header, String value, long end) {
         if (Thread.currentThread().isInterrupted()) {
-            return fault(FaultKind.TIMED_OUT, path, "", "no time was left for the request");
+            return fault(FaultKind.TIMED_OUT, path, "", NO_TIME_LEFT);
         }
         return Task.startOnVirtualThread(
                         "aws-metadata", () -> answerOnce(verb, path, header, value, end))
@@ -192,7 +195,7 @@ public final class InstanceMetadata {
             String verb, String path, String header, String value, long end) {
         long left = Math.min(REQUEST_MAX.toNanos(), end - System.nanoTime());
         if (left <= 0) {
-            return fault(FaultKind.TIMED_OUT, path, "", "no time was left for the request");
+            return fault(FaultKind.TIMED_OUT, path, "", NO_TIME_LEFT);
         }
         try {
             Answer answer =
@@ -208,11 +211,7 @@ public final class InstanceMetadata {
             // An earlier answer is a part of this path.
             return somethingElse(path);
         } catch (SocketTimeoutException e) {
-            return fault(
-                    FaultKind.TIMED_OUT,
-                    path,
-                    "SocketTimeoutException",
-                    verb + " was not answered");
+            return fault(FaultKind.TIMED_OUT, path, "SocketTimeoutException", verb + NOT_ANSWERED);
         } catch (IOException e) {
             return fault(
                     FaultKind.UNREACHABLE,
@@ -220,6 +219,11 @@ public final class InstanceMetadata {
                     e.getClass().getSimpleName(),
                     String.valueOf(e.getMessage()));
         }
+    }
+
+    /// Whether this text quotes a request to the metadata service that has timed out.
+    public static boolean isTimeoutIn(String text) {
+        return text.contains(NO_TIME_LEFT) || text.contains(NOT_ANSWERED);
     }
 
     private static ApiResult<String> somethingElse(String path) {
