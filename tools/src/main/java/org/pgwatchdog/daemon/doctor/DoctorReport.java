@@ -15,7 +15,7 @@ import org.pgwatchdog.daemon.json.JsonOut;
 ///
 /// @param findings in the order of the report
 public record DoctorReport(List<CheckFinding> findings) {
-    private static final String REMEDY_INDENT = " ".repeat(40);
+    private static final int CHECK_WIDTH_MIN = 24;
 
     public DoctorReport {
         findings = List.copyOf(findings);
@@ -68,7 +68,7 @@ public record DoctorReport(List<CheckFinding> findings) {
                     one.code().isPresent() ? Integer.toString(one.code().getAsInt()) : "",
                     one.text());
             if (!one.remedy().isEmpty()) {
-                text.append(REMEDY_INDENT).append("-> ").append(one.remedy()).append('\n');
+                row(text, "", "", "", "-> " + one.remedy());
             }
         }
         long undecided = count(Result.UNDECIDED);
@@ -108,10 +108,14 @@ public record DoctorReport(List<CheckFinding> findings) {
         return findings.stream().filter(one -> one.result() == result).count();
     }
 
-    private static void row(
-            StringBuilder text, String check, String result, String code, String finding) {
+    private void row(StringBuilder text, String check, String result, String code, String finding) {
+        int width =
+                findings.stream()
+                        .mapToInt(one -> one.check().length() + 1)
+                        .reduce(CHECK_WIDTH_MIN, Math::max);
+        text.append(check).repeat(' ', width - check.length());
         text.append(
-                        String.format(Locale.ROOT, "%-24s%-10s%-6s%s", check, result, code, finding)
+                        String.format(Locale.ROOT, "%-10s%-6s%s", result, code, finding)
                                 .stripTrailing())
                 .append('\n');
     }

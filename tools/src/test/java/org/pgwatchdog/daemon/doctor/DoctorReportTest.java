@@ -83,6 +83,18 @@ class DoctorReportTest {
     }
 
     @Test
+    void aLongNameWidensItsColumn() {
+        var wide =
+                new DoctorReport(
+                        CheckFinding.fail("text", "remedy").of("primary-aws-route-tables").alone());
+        assertThat(wide.table(Duration.ZERO).lines())
+                .startsWith(
+                        "CHECK                    RESULT    CODE  FINDING",
+                        "primary-aws-route-tables FAIL            text",
+                        "                                         -> remedy");
+    }
+
+    @Test
     void theAnswerOfAnEarlierDaemonIsRead() {
         String json = "[{id:one,result:warn,code:null,finding:text,remedy:'',ms:1}]";
         assertThat(DoctorReport.parse(JsonParser.parseString(json).getAsJsonArray()).findings())
