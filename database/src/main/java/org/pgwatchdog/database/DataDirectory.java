@@ -79,6 +79,11 @@ public record DataDirectory(Path path) {
         return postmaster.isEmpty() ? Role.STOPPED : role(postmaster.get());
     }
 
+    /// Whether a signal has stopped the postmaster, as fencing does.
+    public boolean isSuspended() throws IOException {
+        return postmaster().filter(SuspendedServer::isSuspended).isPresent();
+    }
+
     /// Whether a process of it runs.
     boolean runs() throws IOException {
         return role() != Role.STOPPED;

@@ -17,6 +17,10 @@ final class SuspendedServer {
 
     private SuspendedServer() {}
 
+    static boolean isSuspended(Postmaster postmaster) {
+        return state(postmaster.pid()) == 'T';
+    }
+
     /// Whether a signal to shut down waits for the suspended postmaster.
     static boolean isToStop(Postmaster postmaster) throws IOException {
         Path status = ProcessStat.file(postmaster.pid(), "status");

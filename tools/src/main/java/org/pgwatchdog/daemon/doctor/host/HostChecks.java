@@ -22,7 +22,7 @@ public final class HostChecks {
         var node = new NodeChecks(subject);
         var address = new LocalAddressChecks(subject);
         var names = new WrittenNames(subject);
-        var network = new NetworkChecks(settings);
+        var network = new NetworkChecks(settings, new SuspendedServers(settings));
         var pool = new PoolChecks(subject);
         var local = new LocalPrerequisites(settings);
         boolean present = settings.local().present();
@@ -82,19 +82,23 @@ public final class HostChecks {
         return Stream.of(
                         host,
                         databases(subject, network, daemon, local),
-                        primaryAddress(settings, daemon, local))
+                        primaryAddress(settings, daemon, local, network.suspended()))
                 .flatMap(List::stream)
                 .toList();
     }
 
     private static List<Check> primaryAddress(
-            WatchdogSettings settings, DaemonView daemon, LocalPrerequisites local) {
+            WatchdogSettings settings,
+            DaemonView daemon,
+            LocalPrerequisites local,
+            SuspendedServers suspended) {
         return settings.primaryAddressName().isEmpty()
                 ? List.of()
                 : List.of(
                         Check.of(
                                 "primary-address",
-                                new PrimaryAddressCheck(settings, daemon, local)::look));
+                                suspended.orElse(
+                                        new PrimaryAddressCheck(settings, daemon, local)::look)));
     }
 
     /// @param known the status of the running daemon, which knows who refuses it
@@ -112,6 +116,7 @@ public final class HostChecks {
             LocalPrerequisites local) {
         WatchdogSettings settings = subject.settings();
         BridgeSettings bridge = settings.bridge();
+        SuspendedServers suspended = network.suspended();
         var sightings = LoginsCheck.survey(settings);
         boolean hasBackends = bridge.backends().stream().anyMatch(BridgeSettings.Backend::isUsed);
         return List.of(
@@ -124,7 +129,7 @@ public final class HostChecks {
                         bridge.mode() != BridgeSettings.Mode.OFF && hasBackends,
                         "bridge_mode is off, or no backend is configured",
                         "backend-logins",
-                        _ -> new LoginsCheck(settings, sightings).look()),
+                        suspended.orElse(_ -> new LoginsCheck(settings, sightings).look())),
                 Check.when(
                         bridge.mode() != BridgeSettings.Mode.OFF
                                 && bridge.clusteringMode()
@@ -141,22 +146,23 @@ public final class HostChecks {
                         settings.replication().managed(),
                         "manage_replication is off",
                         "replication",
-                        new ManagedReplicationCheck(settings, daemon, local)::look),
+                        suspended.orElse(
+                                new ManagedReplicationCheck(settings, daemon, local)::look)),
                 Check.when(
                         settings.replication().managed(),
                         "manage_replication is off",
                         "standby-host",
-                        new StandbyHostCheck(settings)::look),
+                        suspended.orElse(new StandbyHostCheck(settings)::look)),
                 Check.when(
                         settings.replication().managed(),
                         "manage_replication is off",
                         "roles",
-                        new RolesCheck(settings, local)::look),
+                        suspended.orElse(new RolesCheck(settings, local)::look)),
                 Check.when(
                         settings.replication().managed(),
                         "manage_replication is off",
                         "access-rules",
-                        _ -> new AccessRulesCheck(subject).look()),
+                        suspended.orElse(_ -> new AccessRulesCheck(subject).look())),
                 Check.when(
                         settings.replication().managed(),
                         "manage_replication is off",

@@ -17,10 +17,12 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.Partition.Target;
 import org.pgwatchdog.bridge.conf.WatchdogSettings.PartitionAction;
 import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.core.model.NodeAddress;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
+import org.pgwatchdog.daemon.placement.BackendHosts;
 import org.pgwatchdog.daemon.reach.TcpProbe;
 import org.pgwatchdog.lifecheck.TrustedServerSettings;
 import org.pgwatchdog.lifecheck.probe.GreetingProbe;
@@ -28,7 +30,7 @@ import org.pgwatchdog.lifecheck.probe.PingProbe;
 import org.pgwatchdog.lifecheck.probe.ProbeOutcome;
 
 /// `peers`, `trusted-servers`, `np-targets`, `backends`: this host can reach the servers it needs.
-record NetworkChecks(WatchdogSettings settings) {
+record NetworkChecks(WatchdogSettings settings, SuspendedServers suspended) {
     /// Time limit for a trusted server's answer to a ping.
     private static final Duration PING_MAX = Duration.ofSeconds(5);
 
@@ -89,7 +91,7 @@ record NetworkChecks(WatchdogSettings settings) {
                 settings.bridge().backends().stream()
                         .filter(BridgeSettings.Backend::isUsed)
                         .toList(),
-                this::backend);
+                one -> suspended.finding(one.id()).orElseGet(() -> backend(one)));
     }
 
     private CheckFinding backend(BridgeSettings.Backend backend) {
@@ -126,13 +128,25 @@ record NetworkChecks(WatchdogSettings settings) {
     }
 
     /// A server whose processes hang still accepts connections: its kernel does.
-    private static CheckFinding greeting(String where, BridgeSettings.Backend backend) {
-        ProbeOutcome outcome =
-                new GreetingProbe(CheckLimits.CONNECT_MAX).ask(backend.host(), backend.port());
-        return outcome instanceof ProbeOutcome.Answered
-                ? ok(where + " answers")
+    private CheckFinding greeting(String where, BridgeSettings.Backend backend) {
+        var time = new TimeLimit(CheckLimits.CONNECT_MAX);
+        if (new GreetingProbe(time.limit()).ask(backend.host(), backend.port()).answered()) {
+            return ok(where + " answers");
+        }
+        if (!time.spent()) {
+            return fail(
+                    where + " accepts connections, but does not answer as PostgreSQL does",
+                    "check which program listens on that port (ss -ltnp), and see the server log");
+        }
+        String silent = where + " accepts connections, but PostgreSQL does not answer";
+        boolean isLocal =
+                BackendHosts.nodesBeside(backend, settings).contains(settings.cluster().localId());
+        return !isLocal && (settings.bridge().primaryFencing() || settings.replication().managed())
+                ? fail(
+                        silent + ": fencing has suspended it, or it hangs",
+                        "run pgwatchdog doctor on that host, which shows the cause")
                 : fail(
-                        where + " accepts connections, but PostgreSQL does not answer: it hangs",
+                        silent + ": it hangs",
                         "check the processes and the storage on that host; pg_ctl stop -m immediate terminates the server");
     }
 
