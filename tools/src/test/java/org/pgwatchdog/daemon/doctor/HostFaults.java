@@ -210,6 +210,7 @@ final class HostFaults {
         return node.put("local_pgpool", "on")
                 .put("bridge_mode", "off")
                 .put("port", port)
+                .put("pcp_port", Integer.toString(node.listen("127.0.0.1").getLocalPort()))
                 .put("pgpool_port0", port);
     }
 }

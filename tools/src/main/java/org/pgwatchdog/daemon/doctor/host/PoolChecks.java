@@ -5,6 +5,9 @@ import static org.pgwatchdog.daemon.doctor.check.CheckFinding.ok;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.skipped;
 import static org.pgwatchdog.daemon.doctor.check.CheckFinding.warn;
 
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,6 +58,7 @@ final class PoolChecks {
     private final NodeSubject subject;
     private final WatchdogSettings settings;
     private final Fact<Boolean> answers;
+    private final Fact<Boolean> otherProgram = new Fact<>(this::isOtherProgram);
 
     PoolChecks(NodeSubject subject) {
         this.subject = subject;
@@ -74,6 +78,13 @@ final class PoolChecks {
                             : warn(
                                     where + " does not answer",
                                     "start Pgpool-II: a leader without it cannot serve clients"))
+                    .alone();
+        }
+        if (otherProgram.get()) {
+            return fail(
+                            "Pgpool-II is not running, and another program listens on its port "
+                                    + settings.local().port(),
+                            "find that program (ss -ltnp), move it to another port, and start Pgpool-II; if it is Pgpool-II, correct pid_file_name and pcp_port")
                     .alone();
         }
         if (isFull()) {
@@ -113,7 +124,7 @@ final class PoolChecks {
     }
 
     List<CheckFinding> pcp() {
-        if (!answers.get()) {
+        if (!answers.get() || otherProgram.get()) {
             return skipped("needs a running Pgpool-II, see local-pgpool").alone();
         }
         BridgeSettings bridge = settings.bridge();
@@ -264,6 +275,30 @@ final class PoolChecks {
     private boolean isAlive() {
         return new LocalPgpoolProbe(LifecheckWiring.localOf(settings)).process()
                 instanceof ProcessSight.Running;
+    }
+
+    /// A proxy such as HAProxy answers on the port just as Pgpool-II does. The PID file alone is no proof, because Pgpool-II may
+    /// write it elsewhere or run in a container.
+    private boolean isOtherProgram() {
+        WatchdogSettings.Local local = settings.local();
+        ProcessSight process = new LocalPgpoolProbe(LifecheckWiring.localOf(settings)).process();
+        return (process instanceof ProcessSight.NoPid || process instanceof ProcessSight.Gone)
+                && !local.listenAddresses().isEmpty()
+                && !accepts(settings.bridge().pcp().host(), settings.bridge().pcp().port())
+                && local.socketDirectories().stream().noneMatch(one -> accepts(one, local.port()));
+    }
+
+    /// @param host a host, or the directory of a Unix-domain socket
+    private static boolean accepts(String host, int port) {
+        if (!host.startsWith("/")) {
+            return TcpProbe.of(host, port, CheckLimits.CONNECT_MAX) instanceof TcpProbe.Answered;
+        }
+        try (var _ =
+                SocketChannel.open(UnixDomainSocketAddress.of(Path.of(host, ".s.PGSQL." + port)))) {
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     private boolean isAnswering() {

@@ -31,6 +31,8 @@ class PoolChecksTest {
 
     /// pgpool's own file first, the daemon's second, as documented.
     private PoolChecks checks(String pool, String own, int port) throws Exception {
+        Path pid =
+                Files.writeString(directory.resolve("pid"), ProcessHandle.current().pid() + "\n");
         Path first =
                 Files.writeString(
                         directory.resolve("pgpool.conf"),
@@ -52,6 +54,7 @@ class PoolChecksTest {
                         failback_command = ''
                         follow_primary_command = ''
                         """
+                                + ("pid_file_name = '" + pid + "'\n")
                                 + own);
         List<Path> files = List.of(first, second);
         return switch (WatchdogSettings.load(files, OptionalInt.of(0))) {
@@ -102,10 +105,7 @@ class PoolChecksTest {
 
     @Test
     void pgpoolThatRunsAndAdmitsNobodyIsNotToBeStarted() throws Exception {
-        Path pid =
-                Files.writeString(directory.resolve("pid"), ProcessHandle.current().pid() + "\n");
-        CheckFinding busy =
-                only(checks("pid_file_name = '" + pid + "'\n", "", FreePorts.next()).running());
+        CheckFinding busy = only(checks("", "", FreePorts.next()).running());
         assertThat(busy.result()).isEqualTo(Result.WARN);
         assertThat(busy.toString())
                 .contains("all of its processes are busy")
@@ -163,6 +163,21 @@ class PoolChecksTest {
                 assertThat(finding.result()).isEqualTo(Result.WARN);
                 assertThat(finding.text()).contains("all of its processes are in use");
             }
+        }
+    }
+
+    @Test
+    void aProxyOnThePortIsNotTakenForPgpool() throws Exception {
+        try (var proxy = AnsweringPort.open('N');
+                var pcp = AnsweringPort.open('N')) {
+            PoolChecks stopped = checks("", "pcp_port = " + FreePorts.next(), proxy.getLocalPort());
+            PoolChecks inContainer =
+                    checks("", "pcp_port = " + pcp.getLocalPort(), proxy.getLocalPort());
+            Files.delete(directory.resolve("pid"));
+            assertThat(only(stopped.running()).result()).isEqualTo(Result.FAIL);
+            assertThat(only(stopped.running()).text()).contains("another program listens");
+            assertThat(only(stopped.pcp()).result()).isEqualTo(Result.SKIPPED);
+            assertThat(only(inContainer.running()).result()).isEqualTo(Result.OK);
         }
     }
 
