@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import org.pgwatchdog.replication.hba.HbaRule;
 import org.pgwatchdog.replication.hba.HbaRule.Name;
+import org.pgwatchdog.replication.hba.OwnHostAlias;
 
 /// Compares the pg_hba.conf of this host with that of the primary. The rules that `setup` writes are left out: [Prerequisites]
 /// checks them, and they may differ, because each host resolves the host names itself.
@@ -83,9 +84,7 @@ record AccessRuleComparison(String user, Set<InetAddress> hosts) {
             return false;
         }
         InetAddress address = rule.address().single().orElseThrow();
-        // Debian gives a host's own name the address 127.0.1.1.
-        boolean isOfBackend =
-                hosts.contains(address) || address.getHostAddress().equals("127.0.1.1");
+        boolean isOfBackend = hosts.contains(address) || address.equals(OwnHostAlias.ADDRESS);
         List<Name> all = List.of(Name.ALL);
         return rule.users().stream().allMatch(name -> name.text().equals(HbaRule.bytes(user)))
                 || (isOfBackend && rule.databases().equals(all) && rule.users().equals(all));

@@ -15,6 +15,7 @@ import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.hba.HbaRule;
 import org.pgwatchdog.replication.hba.HbaRule.Name;
 import org.pgwatchdog.replication.hba.Login;
+import org.pgwatchdog.replication.hba.OwnHostAlias;
 import org.pgwatchdog.replication.login.LoginProblem;
 import org.pgwatchdog.replication.login.ReplicationLogin;
 import org.pgwatchdog.replication.rules.SynchronousStandbys;
@@ -293,7 +294,8 @@ public final class Prerequisites {
                         .filter(name -> !name.startsWith("/"))
                         .distinct()
                         .toList()) {
-            for (InetAddress address : InetAddress.getAllByName(host)) {
+            for (InetAddress resolved : InetAddress.getAllByName(host)) {
+                InetAddress address = OwnHostAlias.sourceOf(resolved);
                 String plain = address.getHostAddress().replaceAll("%.*", "");
                 String rest =
                         " "
@@ -301,7 +303,9 @@ public final class Prerequisites {
                                 + "/"
                                 + address.getAddress().length * Byte.SIZE
                                 + " scram-sha-256";
-                if (!logins.hasRule(facts, rules, Login.REPLICATION, host, address)) {
+                // A server does not replicate from itself.
+                if (address.equals(resolved)
+                        && !logins.hasRule(facts, rules, Login.REPLICATION, host, address)) {
                     lacks.add(
                             new Lack(
                                     Place.ACCESS,

@@ -19,6 +19,7 @@ import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.database.LocalServer;
 import org.pgwatchdog.replication.ReplicationPlan.Member;
 import org.pgwatchdog.replication.ServerProfile.Source;
+import org.pgwatchdog.replication.hba.OwnHostAlias;
 import org.pgwatchdog.replication.login.LoginProblem;
 import org.pgwatchdog.session.LoginTarget;
 import org.pgwatchdog.session.SessionException;
@@ -215,7 +216,9 @@ public record PrimaryComparison(Member primary, List<Difference> differences) {
         Set<InetAddress> addresses = new HashSet<>();
         for (Member member : plan.members()) {
             try {
-                addresses.addAll(List.of(InetAddress.getAllByName(member.host())));
+                for (InetAddress address : InetAddress.getAllByName(member.host())) {
+                    addresses.addAll(OwnHostAlias.expand(address));
+                }
             } catch (UnknownHostException _) {
                 // The rules for that host are then compared like any others.
             }

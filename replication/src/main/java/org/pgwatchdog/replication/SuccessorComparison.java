@@ -15,6 +15,7 @@ import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.hba.HbaFile;
 import org.pgwatchdog.replication.hba.HbaRule;
 import org.pgwatchdog.replication.hba.Login;
+import org.pgwatchdog.replication.hba.OwnHostAlias;
 import org.pgwatchdog.replication.rules.HostFinding;
 
 /// The part of a [PrimaryComparison] that applications would notice if the standby of this host were promoted. Blocks.
@@ -154,7 +155,7 @@ record SuccessorComparison(
                                 row.getFirst(),
                                 List.of(row.getLast().split("\n", -1)),
                                 databases,
-                                clients.addresses()));
+                                clients.addresses().stream().map(OwnHostAlias::sourceOf).toList()));
     }
 
     private HostFinding finding(FindingKind kind, Difference difference) {

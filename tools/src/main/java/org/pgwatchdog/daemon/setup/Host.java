@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.pgwatchdog.daemon.wiring.PoolProgram;
+import org.pgwatchdog.replication.hba.OwnHostAlias;
 
 /// What `setup` finds out about this host.
 ///
@@ -61,7 +62,10 @@ record Host(
     /// The first address of this host that a name has; empty if it is another host's, or is not resolved.
     Optional<Network> networkOf(String hostName) {
         try {
-            List<InetAddress> addresses = List.of(InetAddress.getAllByName(hostName));
+            List<InetAddress> addresses =
+                    Arrays.stream(InetAddress.getAllByName(hostName))
+                            .map(OwnHostAlias::sourceOf)
+                            .toList();
             return networks.stream().filter(one -> addresses.contains(one.address())).findFirst();
         } catch (UnknownHostException unknown) {
             return Optional.empty();
