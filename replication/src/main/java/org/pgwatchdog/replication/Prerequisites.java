@@ -106,6 +106,28 @@ public final class Prerequisites {
         }
     }
 
+    private Prerequisites(Prerequisites other) {
+        this.plan = other.plan;
+        this.backend = other.backend;
+        this.server = other.server;
+        settings.putAll(other.settings);
+    }
+
+    /// Whether the configuration files already meet this requirement, so that only a restart is missing.
+    public boolean awaitsRestart(Lack lack) {
+        if (lack.place() != Place.SETTING_AT_START) {
+            return false;
+        }
+        String name = lack.line().split(" = ", 2)[0];
+        var restarted = new Prerequisites(this);
+        try {
+            restarted.settings.put(name, server.configuredValue(name));
+        } catch (IOException _) {
+            return false; // The server would not start with these files.
+        }
+        return !restarted.ofSettings().contains(lack);
+    }
+
     /// Its postgresql.conf.
     public Path configuration() {
         return Path.of(setting("config_file"));

@@ -34,6 +34,9 @@ import org.pgwatchdog.vip.TimeBudget;
 /// `replication`: the PostgreSQL of this host can follow each of the others and be rewound, and no backend needs an operator.
 record ManagedReplicationCheck(
         WatchdogSettings settings, DaemonView daemon, LocalPrerequisites local) {
+    static final String RESTART =
+            "restart PostgreSQL; in a running cluster, use pgwatchdog database restart";
+
     List<CheckFinding> look(TimeBudget time) {
         ReplicationPlan plan = ReplicationWiring.planOf(settings, UserFiles.keyFile());
         List<CheckFinding> findings = new ArrayList<>();
@@ -84,16 +87,13 @@ record ManagedReplicationCheck(
         List<CheckFinding> findings = new ArrayList<>();
         try {
             Prerequisites needs = local.of(backend, server);
+            // A base backup brings the roles of the primary.
+            boolean awaitsCopy =
+                    server.condition().filter(LocalServer.Condition::copyOrdered).isPresent();
             for (Prerequisites.Lack lack : needs.lacks(false)) {
-                findings.add(
-                        fail(
-                                name + " lacks " + lack.line() + " (" + lack.reason() + ")",
-                                lack.place() == Prerequisites.Place.ELSEWHERE
-                                        ? "make this change manually"
-                                        : "pgwatchdog setup --edit-postgresql"
-                                                + (lack.place() == Prerequisites.Place.ROLE
-                                                        ? ", on the primary's host"
-                                                        : "")));
+                if (!awaitsCopy || lack.place() != Prerequisites.Place.ROLE) {
+                    findings.add(lacking(name, lack, needs.awaitsRestart(lack)));
+                }
             }
             recommendation(name, needs.recommendations()).ifPresent(findings::add);
             List<Integer> others =
@@ -132,6 +132,21 @@ record ManagedReplicationCheck(
                             .undecidedIf(problem == LoginProblem.TIMEOUT));
         }
         return findings;
+    }
+
+    private static CheckFinding lacking(
+            String name, Prerequisites.Lack lack, boolean awaitsRestart) {
+        String what = lack.line() + " (" + lack.reason() + ")";
+        if (awaitsRestart) {
+            return warn(name + " needs a restart to apply " + what, RESTART);
+        }
+        return fail(
+                name + " lacks " + what,
+                switch (lack.place()) {
+                    case ELSEWHERE -> "make this change manually";
+                    case ROLE -> "pgwatchdog setup --edit-postgresql, on the primary's host";
+                    case SETTING, SETTING_AT_START, ACCESS -> "pgwatchdog setup --edit-postgresql";
+                });
     }
 
     private static LoginProblem localProblem(DataDirectory data, IOException failure) {

@@ -64,11 +64,25 @@ record PrimaryAddressCheck(WatchdogSettings settings, DaemonView daemon, LocalPr
     private List<CheckFinding> ofServer(String ip, Map<Integer, LocalServer> servers) {
         Map.Entry<Integer, LocalServer> server = servers.entrySet().iterator().next();
         try {
-            return listening(ip, local.of(server.getKey(), server.getValue()).listenAddresses())
-                    .stream()
-                    .toList();
+            Optional<CheckFinding> now =
+                    listening(ip, local.of(server.getKey(), server.getValue()).listenAddresses());
+            if (now.isPresent() && listensAfterRestart(ip, server.getValue())) {
+                return warn(
+                                "PostgreSQL needs a restart to accept connections to " + ip,
+                                ManagedReplicationCheck.RESTART)
+                        .alone();
+            }
+            return now.stream().toList();
         } catch (IOException _) {
             return List.of();
+        }
+    }
+
+    private static boolean listensAfterRestart(String ip, LocalServer server) {
+        try {
+            return listening(ip, server.configuredValue("listen_addresses")).isEmpty();
+        } catch (IOException _) {
+            return false; // The server would not start with these files.
         }
     }
 

@@ -1,0 +1,109 @@
+package org.pgwatchdog.daemon.doctor.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.pgwatchdog.bridge.conf.SettingsResult;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.doctor.check.CheckFinding;
+import org.pgwatchdog.daemon.doctor.check.Result;
+import org.pgwatchdog.database.LocalServer;
+import org.pgwatchdog.replication.Prerequisites;
+import org.pgwatchdog.session.testing.PostgresServer;
+
+/// The checks of a real server, on a host whose own name has Debian's address.
+@Tag("slow")
+class LocalServerChecksTest {
+    @TempDir Path directory;
+
+    @Test
+    void aPendingRestartAndDebiansAddressAreNoFailures() throws Exception {
+        try (PostgresServer server = PostgresServer.startHere()) {
+            Path data = server.dataDirectory();
+            String owner = Files.getOwner(data).getName();
+            if (!owner.equals("postgres")) {
+                server.execute("CREATE USER \"" + owner + "\" SUPERUSER");
+            }
+            server.execute("ALTER SYSTEM SET hot_standby = off");
+            server.configure("");
+            Files.writeString(
+                    data.resolve("pg_hba.conf"),
+                    "local all all trust\nhost all all 127.0.0.1/32 trust\n");
+            Prerequisites needs =
+                    new LocalPrerequisites(settings(server))
+                            .of(0, new LocalServer(0, data, directory));
+            List<Prerequisites.Lack> lacks = needs.lacks(false);
+            assertThat(lacks)
+                    .noneMatch(lack -> lack.place() == Prerequisites.Place.ACCESS)
+                    .noneMatch(needs::awaitsRestart);
+
+            server.execute("ALTER SYSTEM SET hot_standby = yes");
+            assertThat(lacks)
+                    .filteredOn(needs::awaitsRestart)
+                    .map(Prerequisites.Lack::line)
+                    .containsExactly("hot_standby = on");
+        }
+    }
+
+    @Test
+    void aSuspendedPrimaryIsNotSaidToHang() throws Exception {
+        try (PostgresServer server = PostgresServer.startHere()) {
+            WatchdogSettings settings = settings(server);
+            assertThat(new SuspendedServers(settings).finding(0)).isEmpty();
+            signal(server, "STOP");
+            try {
+                await().atMost(Duration.ofSeconds(30))
+                        .untilAsserted(() -> {
+                            CheckFinding found =
+                                    new NetworkChecks(settings, new SuspendedServers(settings))
+                                            .backends()
+                                            .getFirst();
+                            assertThat(found.result()).isEqualTo(Result.FAIL);
+                            assertThat(found.toString())
+                                    .contains("fencing suspends")
+                                    .doesNotContain("hangs", "pg_ctl");
+                        });
+            } finally {
+                signal(server, "CONT");
+            }
+        }
+    }
+
+    private static void signal(PostgresServer server, String name) throws Exception {
+        String pid =
+                Files.readAllLines(server.dataDirectory().resolve("postmaster.pid")).getFirst();
+        assertThat(new ProcessBuilder("kill", "-" + name, pid).start().waitFor()).isZero();
+    }
+
+    private WatchdogSettings settings(PostgresServer server) throws Exception {
+        Path file =
+                Files.writeString(
+                        directory.resolve("pgpool.conf"),
+                        """
+                        hostname0 = '127.0.1.1'
+                        wd_port0 = 9000
+                        pgpool_port0 = 9999
+                        wd_lifecheck_method = 'external'
+                        backend_clustering_mode = 'streaming_replication'
+                        backend_hostname0 = '127.0.1.1'
+                        backend_port0 = %d
+                        backend_data_directory0 = '%s'
+                        sr_check_user = 'trusting'
+                        primary_fencing = on
+                        """
+                                .formatted(server.port(), server.dataDirectory()));
+        return switch (WatchdogSettings.load(List.of(file), OptionalInt.of(0))) {
+            case SettingsResult.Loaded(var settings, _) -> settings;
+            case SettingsResult.Invalid(var problems) ->
+                    throw new IllegalStateException(problems.toString());
+        };
+    }
+}
