@@ -66,6 +66,41 @@ final class HouseRulesTest {
             WalArchive 3: temporary files
             """;
 
+    /// A search for a literal phrase, or any search in the message of an exception.
+    private static final Pattern MESSAGE_SEARCH =
+            Pattern.compile(
+                    "\\.(contains|startsWith|endsWith|matches|indexOf|compile)\\(\\s*\"([^\"\\\\]|\\\\.)*?[a-z] [a-z]{2}"
+                            + "|getMessage\\(\\)\\)?\\s*\\.(contains|startsWith|endsWith|matches|equals)");
+
+    /// The classes that may search for phrases, and why the text is fixed.
+    private static final String FIXED_TEXTS =
+            """
+            CrashRecovery FirewallCheck PgBasebackup PgRewind ProgramFailure RewindRefusal: the program runs in the C locale
+            CollectedLog StartupProbe: PostgreSQL translates neither its version nor process titles
+            PoolEntrance: Pgpool-II has no translations, and no code for this error
+            ErrorCodes Refusals Remedies SdkFaults ZoneJudge: the same holds for AWS and its SDK
+            PrimaryHistory PromotionSummary: the events of earlier releases
+            OwnerText PoolRules RolePasswords ServerRules: the syntax of a file or record
+            StatusAdvice: the names of commands
+            """;
+
+    /// Other programs translate their messages, and ours are reworded. This rule does not see a phrase that is in a constant.
+    @Test
+    void nothingDependsOnTheWordsOfAMessage() {
+        assertThat(sources())
+                .filteredOn(file ->
+                        Checkout.ROOT
+                                .relativize(file)
+                                .toString()
+                                .matches(
+                                        "(?!aws-standin|bench|itest|simulator|test-runner)[^/]+/src/main/.*"))
+                .filteredOn(file -> MESSAGE_SEARCH.matcher(Checkout.read(file)).find())
+                .map(file -> file.toString().replaceAll(".*/|\\.java", ""))
+                .as("use a type, an SQLSTATE or an exit code, or give the reason in FIXED_TEXTS")
+                .isNotEmpty()
+                .isSubsetOf(FIXED_TEXTS.replaceAll(":.*", "").split("\\s+", -1));
+    }
+
     /// A plain write can leave an empty file after a power failure, and a plain rename or removal can be undone by it.
     @Test
     void filesAreChangedThroughDurableFiles() {
