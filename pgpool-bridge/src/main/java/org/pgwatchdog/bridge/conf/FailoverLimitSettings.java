@@ -17,6 +17,9 @@ public record FailoverLimitSettings(long maxLossBytes, Duration stallTimeout) {
     /// The name of the parameter that limits the primary's crash recovery if a standby can take over.
     public static final String CRASH_RECOVERY_TIMEOUT = "replication_crash_recovery_timeout";
 
+    /// The name of the parameter that permits a switchover without an operator.
+    public static final String AUTO_SWITCHOVER = "replication_auto_switchover";
+
     private static final long CRASH_RECOVERY_DEFAULT_SECONDS = 300;
 
     /// With a shorter timeout, a healthy primary could be terminated during a burst of disk activity.
@@ -25,6 +28,7 @@ public record FailoverLimitSettings(long maxLossBytes, Duration stallTimeout) {
     static final List<OwnParameter> OWN =
             List.of(
                     Parameter.byteLimit(MAX_LOSS).clusterWide(),
+                    Parameter.flag(AUTO_SWITCHOVER, false).clusterWide(),
                     Parameter.seconds(STALL_TIMEOUT, "0").clusterWide(),
                     Parameter.period(
                                     CRASH_RECOVERY_TIMEOUT,
@@ -55,6 +59,9 @@ public record FailoverLimitSettings(long maxLossBytes, Duration stallTimeout) {
         String ignored = "has no effect, because manage_replication is off";
         if (limits.maxLossBytes() >= 0) {
             values.warning(MAX_LOSS, ignored, "-1");
+        }
+        if (values.flag(AUTO_SWITCHOVER)) {
+            values.warning(AUTO_SWITCHOVER, ignored, "off");
         }
         if (timeout.isPositive()) {
             values.warning(STALL_TIMEOUT, ignored, "0");

@@ -86,6 +86,11 @@ public record WatchdogSettings(
         return values().time(FailoverLimitSettings.CRASH_RECOVERY_TIMEOUT);
     }
 
+    /// `replication_auto_switchover`: whether the primary leaves a host that cannot serve clients or is about to stop.
+    public boolean autoSwitchover() {
+        return values().flag(FailoverLimitSettings.AUTO_SWITCHOVER);
+    }
+
     /// `backend_failover_priority<N>`. A backend with 0 is neither promoted nor made a synchronous standby.
     public int failoverPriority(int backend) {
         return FailoverPriorities.of(values(), backend);

@@ -131,6 +131,12 @@ final class ReplicationLines {
             forPool.put("connect_timeout", "3000");
         }
         slots(own);
+        if (conf.value(FailoverLimitSettings.AUTO_SWITCHOVER).isEmpty()) {
+            own.add(
+                    FailoverLimitSettings.AUTO_SWITCHOVER,
+                    "on",
+                    "the primary leaves a host that cannot serve clients");
+        }
         clients.choose(found.getFirst());
         synchronous(own, nodes);
         if (conf.text("bridge_mode").isEmpty()) {

@@ -57,6 +57,7 @@ class SetupDefaultsTest {
                 .content()
                 .contains("replication_synchronous = on", "bridge_pcp_listen = 'localhost:9897'")
                 .contains("replication_slots_on_standbys = on", "replication_slot_limit = '25%'")
+                .contains("replication_auto_switchover = on")
                 .containsPattern("bridge_primary_only = '?on");
         assertThat(pool)
                 .content()
