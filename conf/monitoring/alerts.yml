@@ -44,6 +44,16 @@ groups:
           summary: A login through the virtual IP does not reach a primary that can commit
           runbook: Run `pgwatchdog status`; the line "clients" gives the reason.
 
+      # All nodes must agree, because one that is cut off sees no primary.
+      - alert: PgwatchdogPrimaryAddressNotServed
+        expr: min by (job) (pgwatchdog_primary_address_outage) == 1
+        for: 15s
+        labels:
+          severity: critical
+        annotations:
+          summary: The primary address serves no client
+          runbook: Run `pgwatchdog status`; the line "primary" gives the reason.
+
       - alert: PgwatchdogNoQuorum
         expr: max by (job) (pgwatchdog_quorum) < 0
         for: 10s

@@ -259,6 +259,16 @@ tests:
       - expr: count(ALERTS{alertname="PgwatchdogClientsNotServed", alertstate="firing", severity="critical"})
         eval_time: 90s
         exp_samples: [{labels: '{}', value: 1}]
+  - name: first one node and then all nodes find that the primary address serves no client
+    interval: 5s
+    input_series:
+      - {series: 'pgwatchdog_primary_address_outage{instance="a"}', values: '1x30'}
+      - {series: 'pgwatchdog_primary_address_outage{instance="b"}', values: '0x11 1x18'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="PgwatchdogPrimaryAddressNotServed"})', eval_time: 50s, exp_samples: []}
+      - expr: count(ALERTS{alertname="PgwatchdogPrimaryAddressNotServed", alertstate="firing", severity="critical"})
+        eval_time: 90s
+        exp_samples: [{labels: '{}', value: 1}]
   - name: a clone of a host tries to join
     interval: 5s
     input_series:

@@ -30,6 +30,7 @@ import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.control.ControlServer;
 import org.pgwatchdog.daemon.control.HookNotice;
 import org.pgwatchdog.daemon.loop.Driver;
+import org.pgwatchdog.daemon.roles.LeaderChoice;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.replication.Order;
@@ -60,6 +61,9 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
         CompletableFuture<String> statusJson();
 
         boolean offer(Event event);
+
+        /// Checks the target of a planned move of the leadership; blocks.
+        LeaderChoice chooseLeader(Optional<NodeId> wanted, boolean automatic);
 
         /// How long clients may take to disconnect when online recovery begins (`recovery_timeout`).
         Duration recoveryTimeout();
@@ -118,9 +122,7 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
             }
             case ControlRequest.Reload _ -> inBackground("reload", services::reload);
             case ControlRequest.Switchover(OptionalInt to) ->
-                    throughCore(client ->
-                            new Event.SwitchoverRequested(
-                                    client, to.stream().mapToObj(NodeId::of).findFirst()));
+                    switchover(to.stream().mapToObj(NodeId::of).findFirst(), Optional.empty());
             case ControlRequest.Pause(boolean pause) ->
                     throughCore(client -> new Event.PauseRequested(client, pause));
             case ControlRequest.Recovery(var phase, boolean force) ->
@@ -150,7 +152,22 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
     /// @param to the successor; empty for the best standby
     /// @param cause the reason for the log and the events
     CompletionStage<ControlAnswer> handOver(Optional<NodeId> to, String cause) {
-        return throughCore(client -> new Event.SwitchoverRequested(client, to, Optional.of(cause)));
+        return switchover(to, Optional.of(cause));
+    }
+
+    private CompletionStage<ControlAnswer> switchover(Optional<NodeId> to, Optional<String> cause) {
+        return inBackground(
+                "switchover",
+                () -> {
+                    LeaderChoice choice = services.chooseLeader(to, cause.isPresent());
+                    if (choice.refusal().isPresent()) {
+                        return ControlAnswer.failed(choice.refusal().get());
+                    }
+                    return throughCore(client ->
+                                    new Event.SwitchoverRequested(client, choice.target(), cause))
+                            .toCompletableFuture()
+                            .join();
+                });
     }
 
     @Override

@@ -48,6 +48,8 @@ import org.pgwatchdog.daemon.reach.Suspects;
 import org.pgwatchdog.daemon.readiness.NodeCondition;
 import org.pgwatchdog.daemon.restart.RestartMark;
 import org.pgwatchdog.daemon.restart.RestartNote;
+import org.pgwatchdog.daemon.roles.LeaderChoice;
+import org.pgwatchdog.daemon.roles.RoleWatch;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.ProcessCounters;
@@ -114,6 +116,7 @@ public final class Daemon {
     private final DatabaseServices databases;
     private final InterfaceMonitor interfaces;
     private final Watches watches;
+    private final RoleWatch roles;
     private volatile WatchdogSettings settings;
     private volatile boolean stopWanted;
     private volatile Runnable stopListener = () -> {};
@@ -161,14 +164,8 @@ public final class Daemon {
         this.localKey = localKeyOf(options);
         KeyRequests.register(peers, localKey);
         this.stack = stackFor(options, controlHandler);
-        this.watches =
-                new Watches(
-                        () -> this.settings,
-                        escalation,
-                        stack,
-                        peerReports,
-                        controlHandler::handOver,
-                        notices);
+        this.watches = watchesOf(controlHandler);
+        this.roles = databases.roleWatch(watches, escalation, this::offer, controlHandler);
         this.reports = reportsOf(options);
         this.listeners = listenersOf(controlHandler, lease);
         this.reload = new ConfigReload(options, notices, () -> this.settings, this::take);
@@ -177,6 +174,18 @@ public final class Daemon {
                         settings.vip().monitoredInterfaces(),
                         vip.local() ? vip.address() : Optional.empty(),
                         this::networkChanged);
+    }
+
+    /// The role watch does not exist yet when this is called.
+    private Watches watchesOf(ControlHandler controlHandler) {
+        return new Watches(
+                () -> this.settings,
+                escalation,
+                stack,
+                peerReports,
+                controlHandler::handOver,
+                () -> roles.reviewNow(),
+                notices);
     }
 
     private NodeListeners listenersOf(ControlHandler controlHandler, HeldLease lease) {
@@ -203,7 +212,7 @@ public final class Daemon {
                 new NodeCondition(
                         () -> !pools.said().orElse(true),
                         () -> watches.eligibility().objection(),
-                        () -> watches.drift().readiness(),
+                        () -> watches.drift().lastingProblems(),
                         new DiskReserve(settings.control().stateDirectory())::problem,
                         bridge::quarantined);
         return new DatabaseServices.Node(
@@ -258,7 +267,8 @@ public final class Daemon {
                         new DatabaseDriver.Secrets(options.keyFile(), options.pcpPassfile())),
                 vip.method(),
                 escalation,
-                databases);
+                databases,
+                roles);
     }
 
     /// The path of the control socket for these settings.
@@ -323,6 +333,7 @@ public final class Daemon {
         databases.start();
         localKey.start();
         watches.start();
+        roles.start();
         escalation.standBy();
     }
 
@@ -565,6 +576,7 @@ public final class Daemon {
             }
             boolean released = releaseAddresses();
             CloseAll.run(
+                    roles::close,
                     watches::close,
                     localKey::close,
                     escalation.vip()::close,
@@ -597,6 +609,11 @@ public final class Daemon {
         @Override
         public boolean offer(Event event) {
             return stack.offer(event);
+        }
+
+        @Override
+        public LeaderChoice chooseLeader(Optional<NodeId> wanted, boolean automatic) {
+            return roles.choose(wanted, automatic);
         }
 
         @Override

@@ -2,10 +2,13 @@ package org.pgwatchdog.daemon;
 
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.event.Event;
@@ -29,12 +32,15 @@ import org.pgwatchdog.daemon.primary.AddressRequests;
 import org.pgwatchdog.daemon.readiness.FailoverReadiness;
 import org.pgwatchdog.daemon.readiness.NodeCondition;
 import org.pgwatchdog.daemon.record.RecordMembers;
+import org.pgwatchdog.daemon.roles.RoleNode;
+import org.pgwatchdog.daemon.roles.RoleWatch;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.wiring.RunOptions;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
 import org.pgwatchdog.database.PrimaryFence;
 import org.pgwatchdog.database.StandbyStart;
 import org.pgwatchdog.replication.Order;
+import org.pgwatchdog.replication.fitness.Role;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -188,6 +194,31 @@ final class DatabaseServices implements AutoCloseable {
         replication.ifPresent(ManagedReplication::start);
         readiness.start();
         primaryAddress.ifPresent(PrimaryAddress::start);
+    }
+
+    /// Creates the watch that moves the roles of this host.
+    ///
+    /// @param core takes an event; false if it refuses it
+    RoleWatch roleWatch(
+            Watches watches, EscalationRunner vip, Predicate<Event> core, ControlHandler control) {
+        Map<Role, RoleNode.Address> addresses = new EnumMap<>(Role.class);
+        addresses.put(
+                Role.LEADER, new RoleNode.Address(watches.drift(), vip::isHeld, Optional::empty));
+        primaryAddress.ifPresent(one -> addresses.put(Role.PRIMARY, one.condition()));
+        return new RoleWatch(
+                new RoleNode(
+                        node.options(),
+                        node.settings(),
+                        node.snapshot(),
+                        core,
+                        (to, cause) -> control.handOver(Optional.of(to), cause),
+                        node.peers(),
+                        replication,
+                        readiness,
+                        node.condition().poolDown(),
+                        watches.host()::termination,
+                        addresses,
+                        node.notices()));
     }
 
     FencedDatabases fencing() {

@@ -20,7 +20,10 @@ import org.pgwatchdog.vip.drift.Stand;
 ///
 /// @param settings returns the settings in force
 record MonitoredVip(
-        EscalationRunner escalation, ProtocolStack stack, Supplier<WatchdogSettings> settings)
+        EscalationRunner escalation,
+        ProtocolStack stack,
+        Supplier<WatchdogSettings> settings,
+        Runnable readinessListener)
         implements MonitoredNode {
     @Override
     public VirtualIp vip() {
@@ -56,8 +59,8 @@ record MonitoredVip(
     }
 
     @Override
-    public boolean ready(boolean ready) {
-        return stack.offer(new Event.VipReadinessReported(ready));
+    public void readinessChanged() {
+        readinessListener.run();
     }
 
     @Override

@@ -21,9 +21,11 @@ import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.daemon.reach.ClientProbe;
 import org.pgwatchdog.daemon.reach.PeerPoolReports;
 import org.pgwatchdog.daemon.reach.Suspects;
+import org.pgwatchdog.daemon.roles.RoleWatch;
 import org.pgwatchdog.daemon.status.ClientService;
 import org.pgwatchdog.daemon.status.MetricsFormat;
 import org.pgwatchdog.daemon.status.MetricsText;
+import org.pgwatchdog.daemon.status.Outages;
 import org.pgwatchdog.daemon.status.PrimaryAddressReport;
 import org.pgwatchdog.daemon.status.PrimaryHistory;
 import org.pgwatchdog.daemon.status.ProcessCounters;
@@ -32,6 +34,7 @@ import org.pgwatchdog.daemon.status.Version;
 import org.pgwatchdog.daemon.status.VipFigures;
 import org.pgwatchdog.daemon.status.VipReport;
 import org.pgwatchdog.daemon.wiring.RunOptions;
+import org.pgwatchdog.replication.fitness.Role;
 import org.pgwatchdog.replication.rules.Forecast;
 
 /// The reports of a running node: status, metrics, flight recorder dump, `doctor`. Thread-safe; [#examine] and [#dump]
@@ -53,7 +56,8 @@ record NodeReports(
         ClientProbe clients,
         String vipMethod,
         EscalationRunner escalation,
-        DatabaseServices databases) {
+        DatabaseServices databases,
+        RoleWatch roles) {
     /// Reports that may be in progress; one more fails. More than the control socket and HTTP have connections.
     private static final int REPORTS_MAX = 128;
 
@@ -161,12 +165,18 @@ record NodeReports(
         Optional<Supplier<PrimaryAddressReport>> address =
                 databases.primaryAddress().map(PrimaryAddress::report);
         Supplier<ClientService> service = clients.start(settings.get(), cluster, report);
+        Supplier<Optional<String>> ofLeader = roles.outage(Role.LEADER, cluster);
+        Supplier<Optional<String>> ofPrimary = roles.outage(Role.PRIMARY, cluster);
         ReplicationStatus replication = databases.status();
+        var outages = new Outages(cluster, replication);
+        ClientService login = service.get().considering(replication);
         return new StatusDocument(
                 VERSION,
                 cluster,
                 report,
-                service.get().considering(replication),
+                ClientProbe.hasAddress(settings.get())
+                        ? outages.atVirtualIp(login, ofLeader.get())
+                        : login,
                 new StatusDocument.Backends(
                         settings.get().cluster().poolConfig().backends(),
                         bridge.quarantined(),
@@ -182,6 +192,8 @@ record NodeReports(
                 Instant.now(),
                 history.notices().problems(),
                 figures.uptime(),
-                address.map(Supplier::get));
+                address.map(Supplier::get)
+                        .map(one ->
+                                one.withOutage(outages.atPrimaryAddress(one, ofPrimary.get()))));
     }
 }

@@ -20,6 +20,7 @@ import org.pgwatchdog.daemon.primary.AddressRequests;
 import org.pgwatchdog.daemon.primary.AddressState;
 import org.pgwatchdog.daemon.primary.HolderMarker;
 import org.pgwatchdog.daemon.primary.NodeAnswer;
+import org.pgwatchdog.daemon.roles.RoleNode;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.PrimaryAddressReport;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
@@ -27,6 +28,7 @@ import org.pgwatchdog.daemon.wiring.VipWiring;
 import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.rules.HostFinding;
 import org.pgwatchdog.vip.LeftOvers;
+import org.pgwatchdog.vip.drift.MonitorKind;
 
 /// The primary address on a running node. Connects the [AddressKeeper] with fencing, the peers, the address itself and its
 /// monitors, and runs its threads. Thread-safe.
@@ -182,7 +184,27 @@ final class PrimaryAddress {
                                         one.node(), one.state().label(), one.address()))
                         .toList(),
                 drift.monitors(),
-                drift.readiness());
+                drift.readiness(),
+                Optional.empty());
+    }
+
+    /// What decides whether this host can serve clients at the address.
+    RoleNode.Address condition() {
+        return new RoleNode.Address(
+                drift, () -> keeper.state() == AddressState.HELD, this::failure);
+    }
+
+    private Optional<String> failure() {
+        return switch (keeper.state()) {
+            case ASSIGNING -> keeper.problem();
+            case HELD ->
+                    drift.monitors().stream()
+                            .filter(one -> one.kind().equals(MonitorKind.ADDRESS.label()))
+                            .filter(one -> !one.ok() && !wiring.vip().isHeld())
+                            .findFirst()
+                            .map(_ -> "it was removed, and has not been restored");
+            default -> Optional.empty();
+        };
     }
 
     /// Why this host could not take the address over, as of the last checks. Returns at once.

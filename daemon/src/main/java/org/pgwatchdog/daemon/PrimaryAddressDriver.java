@@ -139,12 +139,6 @@ final class PrimaryAddressDriver implements AddressDriver {
             return runner.repair();
         }
 
-        /// The address follows the primary, so no other node could take it instead.
-        @Override
-        public boolean ready(boolean ready) {
-            return true;
-        }
-
         @Override
         public DriftRules rules() {
             return MonitoredVip.rulesOf(settings.get());

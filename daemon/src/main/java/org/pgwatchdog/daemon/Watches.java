@@ -38,10 +38,13 @@ final class Watches implements AutoCloseable {
             ProtocolStack stack,
             PeerVipReports peerReports,
             BiFunction<Optional<NodeId>, String, CompletionStage<ControlAnswer>> handOver,
+            Runnable readinessListener,
             NoticeLog notices) {
         this.settings = settings;
         standingAside = new LeaderEligibility(stack::offer);
-        drift = new DriftWatch(new MonitoredVip(escalation, stack, settings), notices);
+        drift =
+                new DriftWatch(
+                        new MonitoredVip(escalation, stack, settings, readinessListener), notices);
         reachability =
                 new Reachability(
                         settings.get(),
@@ -95,6 +98,10 @@ final class Watches implements AutoCloseable {
 
     LeaderEligibility eligibility() {
         return standingAside;
+    }
+
+    HostWatch host() {
+        return host;
     }
 
     DriftWatch drift() {

@@ -16,11 +16,13 @@ import org.pgwatchdog.bridge.hook.HookPlaceholders;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.RecoveryPhase;
+import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.control.HookEvent;
 import org.pgwatchdog.daemon.control.HookNotice;
+import org.pgwatchdog.daemon.roles.LeaderChoice;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.replication.Order;
 
@@ -102,6 +104,11 @@ class ControlHandlerTest {
 
     /// Works on notices until the test lets it.
     private final class BusyServices implements ControlHandler.Services {
+        @Override
+        public LeaderChoice chooseLeader(Optional<NodeId> wanted, boolean automatic) {
+            return LeaderChoice.accept(wanted);
+        }
+
         @Override
         public CompletionStage<ControlAnswer> notice(HookNotice notice) {
             noticed.add(notice);

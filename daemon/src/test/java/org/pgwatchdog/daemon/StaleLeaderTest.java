@@ -230,11 +230,6 @@ class StaleLeaderTest {
         }
 
         @Override
-        public boolean ready(boolean ready) {
-            return true;
-        }
-
-        @Override
         public boolean surelyLeads() {
             return leads;
         }

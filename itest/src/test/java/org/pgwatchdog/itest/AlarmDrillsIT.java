@@ -197,6 +197,7 @@ class AlarmDrillsIT extends OwnClusterScenario {
                 "Down " + instance(cut),
                 "Down " + instance(frozen),
                 "NoQuorum",
+                "ClientsNotServed",
                 "NoLeader");
     }
 

@@ -3,10 +3,12 @@ package org.pgwatchdog.daemon.drift;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.model.MonotonicTime;
+import org.pgwatchdog.daemon.status.KnownProblem;
 import org.pgwatchdog.daemon.status.MonitorReport;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.ReadinessReport;
@@ -42,7 +44,7 @@ public final class DriftWatch implements AutoCloseable {
         this.clock = clock;
         this.node = node;
         this.notices = new DriftLog(notices, subject);
-        this.readiness = new Readiness(this.notices, node::ready);
+        this.readiness = new Readiness(this.notices, node::readinessChanged);
     }
 
     /// Starts the monitors; returns at once.
@@ -57,9 +59,8 @@ public final class DriftWatch implements AutoCloseable {
         List<MonitorLoop> ending = List.of();
         if (started && !closed && former.equals(watched)) {
             ending = end();
-            // Nothing is known of the next one yet.
-            var _ = node.ready(true);
             begin();
+            node.readinessChanged();
         }
         List<MonitorLoop> last = ending;
         Task.run(
@@ -85,6 +86,16 @@ public final class DriftWatch implements AutoCloseable {
         return readiness.reports();
     }
 
+    /// The problems of [#readiness] that are more than a single failed check.
+    public synchronized List<KnownProblem> lastingProblems() {
+        return readiness.lastingProblems();
+    }
+
+    /// Starts a thorough check of each method, and returns at once. A result is true if that method could assign the address.
+    public synchronized List<CompletableFuture<Boolean>> recheck() {
+        return running.stream().map(MonitorLoop::recheck).toList();
+    }
+
     /// The number of successful repairs since the start, by method. Contains every method in use.
     public synchronized Map<String, Long> repairs() {
         Map<String, Long> all = new TreeMap<>(repairedBefore);
@@ -104,7 +115,7 @@ public final class DriftWatch implements AutoCloseable {
     }
 
     private void begin() {
-        readiness = new Readiness(notices, node::ready);
+        readiness = new Readiness(notices, node::readinessChanged);
         VirtualIp vip = node.vip();
         watched = vip;
         vip.whenOutOfReach(readiness::isInVain);

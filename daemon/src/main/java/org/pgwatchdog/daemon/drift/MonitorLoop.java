@@ -7,7 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.model.Durations;
@@ -80,6 +83,8 @@ final class MonitorLoop {
     private final PeriodicWatch watch;
     private final Supplier<MonotonicTime> clock;
     private final MonotonicTime origin;
+    private final AtomicReference<@Nullable CompletableFuture<Boolean>> requested =
+            new AtomicReference<>();
     private Optional<Duration> lastLook = Optional.empty();
     private Optional<Duration> lastThorough = Optional.empty();
     private Duration thoroughInterval = THOROUGH_INTERVAL;
@@ -126,6 +131,14 @@ final class MonitorLoop {
     /// Handles an operator's action at the next check.
     void pardon() {
         pardoned = true;
+    }
+
+    /// See [DriftWatch#recheck]. Requests share a check that has not begun yet.
+    CompletableFuture<Boolean> recheck() {
+        var own = new CompletableFuture<Boolean>();
+        CompletableFuture<Boolean> earlier = requested.compareAndExchange(null, own);
+        watch.lookNow();
+        return (earlier == null ? own : earlier).copy();
     }
 
     void start() {
@@ -199,13 +212,17 @@ final class MonitorLoop {
                                     ? node.rules().interval()
                                     : thoroughInterval;
                 };
-        return lastLook.isEmpty() || now().minus(lastLook.get()).compareTo(pause) >= 0;
+        return requested.get() != null
+                || lastLook.isEmpty()
+                || now().minus(lastLook.get()).compareTo(pause) >= 0;
     }
 
     private VipLook look() {
         Duration start = now();
+        CompletableFuture<Boolean> request = requested.getAndSet(null);
         boolean thorough =
-                lastThorough.isEmpty()
+                request != null
+                        || lastThorough.isEmpty()
                         || start.minus(lastThorough.get()).compareTo(thoroughInterval) >= 0;
         Duration limit = thorough ? node.limit() : lookLimit();
         lastLook = Optional.of(start);
@@ -217,6 +234,9 @@ final class MonitorLoop {
         if (thorough && !Thread.currentThread().isInterrupted()) {
             readiness.report(monitor.method(), look.notReady());
             seenThoroughly(look.notReady().isEmpty());
+            if (request != null) {
+                request.complete(ready);
+            }
         }
         return look;
     }

@@ -25,10 +25,8 @@ public interface MonitoredNode {
     /// @return empty if it was not tried
     Optional<VipOutcome> repairAddress();
 
-    /// Tells the core whether this node could raise the address. One that could not lets all others lead first.
-    ///
-    /// @return false if the core does not take it
-    boolean ready(boolean ready);
+    /// Called when [DriftWatch#lastingProblems] may have changed. Must not block.
+    default void readinessChanged() {}
 
     /// The current rules.
     DriftRules rules();

@@ -4,10 +4,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.pgwatchdog.daemon.status.KnownProblem;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.status.ReadinessReport;
+import org.pgwatchdog.vip.aws.AwsProblem;
 import org.pgwatchdog.vip.drift.Finding;
 
 /// Collects the problems that would prevent this node from raising the address, from all monitors. Each new problem is
@@ -17,21 +17,25 @@ final class Readiness {
     /// this host or AWS was busy.
     private static final int LASTING = 2;
 
+    private static final KnownProblem OUT_OF_REACH =
+            new KnownProblem(
+                    AwsProblem.Code.TIMEOUT.number(), "the API of AWS cannot be reached", "");
+
     private final DriftLog notices;
-    private final Predicate<Boolean> core;
+    private final Runnable listener;
     private final Map<String, ReadinessReport> methods = new TreeMap<>();
     private final Map<String, Integer> checksInVain = new TreeMap<>();
-    private boolean lasting;
+    private boolean outOfReach;
 
     /// The readiness of the virtual IP.
-    Readiness(NoticeLog notices, Predicate<Boolean> core) {
-        this(new DriftLog(notices, DriftLog.VIRTUAL_IP), core);
+    Readiness(NoticeLog notices, Runnable listener) {
+        this(new DriftLog(notices, DriftLog.VIRTUAL_IP), listener);
     }
 
-    /// @param core learns whether this node could raise the address; false if it does not take it
-    Readiness(DriftLog notices, Predicate<Boolean> core) {
+    /// @param listener is called when [#lastingProblems] may have changed
+    Readiness(DriftLog notices, Runnable listener) {
         this.notices = notices;
-        this.core = core;
+        this.listener = listener;
     }
 
     /// Replaces one monitor's problems.
@@ -49,19 +53,26 @@ final class Readiness {
         if (found.isEmpty()) {
             checksInVain.remove(method);
         }
-        boolean lasts = checksInVain.values().stream().anyMatch(count -> count >= LASTING);
-        if (lasts != lasting && core.test(!lasts)) {
-            lasting = lasts;
-        }
+        outOfReach &= checksInVain.values().stream().anyMatch(count -> count >= LASTING);
+        listener.run();
     }
 
     /// Handles an attempt to raise the address that is in vain for now: others should lead until a thorough check finds no
     /// problem.
     synchronized void isInVain() {
         methods.keySet().forEach(method -> checksInVain.put(method, LASTING));
-        if (!lasting && core.test(false)) {
-            lasting = true;
-        }
+        outOfReach = true;
+        listener.run();
+    }
+
+    /// The problems that a second check or a failed attempt has confirmed.
+    synchronized List<KnownProblem> lastingProblems() {
+        List<KnownProblem> confirmed =
+                methods.values().stream()
+                        .filter(one -> checksInVain.getOrDefault(one.method(), 0) >= LASTING)
+                        .flatMap(one -> one.problems().stream())
+                        .toList();
+        return confirmed.isEmpty() && outOfReach ? List.of(OUT_OF_REACH) : confirmed;
     }
 
     /// The last results by method; without methods that have not been checked yet.

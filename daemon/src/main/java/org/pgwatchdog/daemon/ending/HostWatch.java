@@ -38,6 +38,7 @@ public final class HostWatch implements AutoCloseable {
     private final long origin = System.nanoTime();
     private @Nullable Duration lastFull;
     private int unanswered;
+    private volatile Optional<String> termination = Optional.empty();
     private String toldId = "";
     private String toldText = "";
     private Duration nextPause = USUAL;
@@ -76,7 +77,13 @@ public final class HostWatch implements AutoCloseable {
         watch.close();
     }
 
+    /// The notice that announces the end of this host within minutes.
+    public Optional<String> termination() {
+        return termination;
+    }
+
     private void stopped() {
+        termination = Optional.empty();
         node.standingAside()
                 .set(false, "no longer watching whether AWS is about to terminate this host");
     }
@@ -93,9 +100,10 @@ public final class HostWatch implements AutoCloseable {
         if (Thread.currentThread().isInterrupted()) {
             return;
         }
+        termination =
+                notice.filter(one -> one.grade() == HostNotice.Grade.ENDS).map(HostNotice::text);
         notice.ifPresentOrElse(this::consider, this::allIsWell);
-        boolean ends = notice.filter(one -> one.grade() == HostNotice.Grade.ENDS).isPresent();
-        nextPause = pause(ends || node.holdsVip().getAsBoolean(), unanswered);
+        nextPause = pause(termination.isPresent() || node.holdsVip().getAsBoolean(), unanswered);
     }
 
     /// The time until the next check. It grows only while requests keep failing, because a busy host may miss single

@@ -66,7 +66,7 @@ public final class Maintenance {
         fencing = Optional.of(servers);
     }
 
-    boolean isOn() {
+    public boolean isOn() {
         return on;
     }
 

@@ -22,6 +22,7 @@ import org.pgwatchdog.session.LoginTarget;
 /// It connects only to an address that this host has, or that [VipWatch] has already probed.
 public final class ClientProbe {
     private static final String APPLICATION_NAME = "pgwatchdog client probe";
+    private static final String UNREACHABLE = "no other node reaches the virtual IP";
 
     private final DatabaseDriver.Secrets secrets;
     private final ClientLogins logins = new ClientLogins(System::nanoTime);
@@ -38,8 +39,17 @@ public final class ClientProbe {
         Login login = BackendTargets.of(settings.bridge(), secrets).replication();
         boolean leads = cluster.leader().equals(Optional.of(cluster.local()));
         Optional<String> obstacle = obstacleIn(settings, login);
-        if (obstacle.isEmpty() && leads && !vip.held()) {
+        if (hasAddress(settings) && leads && !vip.held()) {
             return () -> ClientService.notServed("the leader does not hold the virtual IP");
+        }
+        // Just after a takeover, the reports can be about the previous holder.
+        boolean settled =
+                cluster.localNode()
+                                .inState()
+                                .compareTo(settings.vip().checkInterval().multipliedBy(3))
+                        > 0;
+        if (vip.held() && settled && !isInAws(settings) && isMissedByPeers(vip)) {
+            return () -> ClientService.notServed(UNREACHABLE);
         }
         Optional<String> reason =
                 obstacle.or(() ->
@@ -64,9 +74,23 @@ public final class ClientProbe {
         return logins.request(() -> ClientLogin.attempt(target));
     }
 
+    /// Whether the cluster has a virtual IP, or a name that stands for one.
+    public static boolean hasAddress(WatchdogSettings settings) {
+        return !VipEndpoint.of(settings).isEmpty();
+    }
+
+    private static boolean isInAws(WatchdogSettings settings) {
+        return settings.vip().methods().stream().anyMatch(WatchdogSettings.VipMethod::isAws);
+    }
+
+    private static boolean isMissedByPeers(VipReport vip) {
+        var reports = vip.reach().peers().values();
+        return !reports.isEmpty() && reports.stream().noneMatch(ReachReport.Peer::ok);
+    }
+
     private static Optional<String> obstacleIn(WatchdogSettings settings, Login login) {
         BridgeSettings bridge = settings.bridge();
-        if (VipEndpoint.of(settings).isEmpty()) {
+        if (!hasAddress(settings)) {
             return Optional.of("no virtual IP is configured");
         }
         if (!login.isPossible() || login.user().equals("nobody")) {
@@ -82,10 +106,7 @@ public final class ClientProbe {
         if (!isOnThisHost(vip.address())) {
             return Optional.of("the virtual IP is not an address of this host; ask another node");
         }
-        var reports = vip.reach().peers().values();
-        return !reports.isEmpty() && reports.stream().noneMatch(ReachReport.Peer::ok)
-                ? Optional.of("no other node reaches the virtual IP")
-                : Optional.empty();
+        return isMissedByPeers(vip) ? Optional.of(UNREACHABLE) : Optional.empty();
     }
 
     private static Optional<String> obstacleElsewhere(WatchdogSettings settings, VipReport vip) {
@@ -93,9 +114,7 @@ public final class ClientProbe {
         if (seen.isEmpty()) {
             return Optional.of("this node has not checked the virtual IP yet");
         }
-        boolean inAws =
-                settings.vip().methods().stream().anyMatch(WatchdogSettings.VipMethod::isAws);
-        return inAws && !seen.get().ok()
+        return isInAws(settings) && !seen.get().ok()
                 ? Optional.of(
                         "this node does not reach the virtual IP, but AWS may route clients differently")
                 : Optional.empty();

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.daemon.service.BootUnits;
 import org.pgwatchdog.daemon.service.PostgresUnit;
-import org.pgwatchdog.daemon.status.ReadinessReport;
+import org.pgwatchdog.daemon.status.KnownProblem;
 import org.pgwatchdog.daemon.wiring.LifecheckWiring;
 import org.pgwatchdog.lifecheck.detect.ProcessSight;
 import org.pgwatchdog.lifecheck.probe.LocalPgpoolProbe;
@@ -21,13 +21,13 @@ import org.pgwatchdog.replication.rules.HostFinding;
 ///
 /// @param poolDown whether the life check has found the local Pgpool-II stopped
 /// @param ineligible the other reason for which this node must not lead
-/// @param address whether each method could assign the virtual IP
+/// @param address why this node could not assign the virtual IP
 /// @param unwritable why the votes and the cluster record could not be stored
 /// @param quarantined the backends that only this node cannot reach
 public record NodeCondition(
         BooleanSupplier poolDown,
         Supplier<Optional<String>> ineligible,
-        Supplier<List<ReadinessReport>> address,
+        Supplier<List<KnownProblem>> address,
         Supplier<Optional<String>> unwritable,
         Supplier<List<Integer>> quarantined) {
     private static final Path ROOT = Path.of("/");
@@ -50,7 +50,6 @@ public record NodeCondition(
                                     FindingKind.STANDS_ASIDE.onHost(
                                             node + " must not lead, because " + why, doctor)));
             address.get().stream()
-                    .flatMap(method -> method.problems().stream())
                     .findFirst()
                     .ifPresent(problem ->
                             found.add(

@@ -452,6 +452,10 @@ public final class MetricsText {
                 "1 while this node, or a node that answers it, holds the primary address.",
                 bit(address.holder().isPresent()));
         gauge(
+                "primary_address_outage",
+                "1 while this node has evidence that the primary address serves no client.",
+                bit(address.outage().isPresent()));
+        gauge(
                 "primary_address_problems",
                 "Number of problems that the monitors of the primary address have found on this node.",
                 (double) address.problemCount());

@@ -13,6 +13,7 @@ import org.pgwatchdog.daemon.json.JsonOut;
 /// @param holder the node that has the address; empty if no node that answers has it
 /// @param problem why this node does not have the address although it should, or the reverse
 /// @param nodes what each node says
+/// @param outage why the address serves no client; empty if nothing shows that
 public record PrimaryAddressReport(
         String address,
         String method,
@@ -21,7 +22,14 @@ public record PrimaryAddressReport(
         Optional<String> problem,
         List<Node> nodes,
         List<MonitorReport> monitors,
-        List<ReadinessReport> readiness) {
+        List<ReadinessReport> readiness,
+        Optional<String> outage) {
+
+    public PrimaryAddressReport withOutage(Optional<String> reason) {
+        return new PrimaryAddressReport(
+                address, method, held, holder, problem, nodes, monitors, readiness, reason);
+    }
+
     /// What one node says.
     ///
     /// @param state `absent`, `waiting`, `assigning`, `held`, `releasing`, `unconfigured` or `unknown`
@@ -48,6 +56,7 @@ public record PrimaryAddressReport(
                 .put("held", held)
                 .put("holder", holder.map(NodeId::value))
                 .put("problem", problem)
+                .put("outage", outage.map(HistoryEntry::plain))
                 .put("nodes", nodes.stream().map(Node::toJson).toList())
                 .put("monitors", monitors.stream().map(MonitorReport::toJson).toList())
                 .put("readiness", readiness.stream().map(ReadinessReport::toJson).toList());

@@ -5,10 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -110,31 +108,41 @@ class DriftWatchTest {
     }
 
     @Test
-    void theCoreLearnsOfProblemsThatLastAndOfTheirEnd() {
-        var told = new ArrayList<Boolean>();
-        var readiness = new Readiness(new NoticeLog(history), told::add);
+    void aProblemLastsFromItsSecondCheckOrAFailedAttemptUntilItsEnd() {
+        var readiness = new Readiness(new NoticeLog(history), () -> {});
         var noAnswer = List.of(new Finding(6, "no answer", "wait"));
         readiness.report("aws_eip", noAnswer);
         readiness.report("aws_eip", List.of());
         readiness.report("aws_eip", noAnswer);
         readiness.report("aws_route53", noAnswer);
-        assertThat(told).isEmpty();
+        assertThat(readiness.lastingProblems()).isEmpty();
         readiness.report("aws_eip", noAnswer);
         readiness.report("aws_eip", noAnswer);
-        assertThat(told).containsExactly(false);
+        assertThat(readiness.lastingProblems()).hasSize(1);
         readiness.report("aws_route53", List.of());
-        assertThat(told).containsExactly(false);
+        assertThat(readiness.lastingProblems()).hasSize(1);
         readiness.report("aws_eip", List.of());
-        assertThat(told).containsExactly(false, true);
+        assertThat(readiness.lastingProblems()).isEmpty();
+        readiness.isInVain();
+        assertThat(readiness.lastingProblems()).hasSize(1);
+        readiness.report("aws_eip", List.of());
+        readiness.report("aws_route53", List.of());
+        assertThat(readiness.lastingProblems()).isEmpty();
     }
 
     @Test
     void aNewVirtualIpCountsAsReadyUntilItWasChecked() {
+        route.unready = List.of(new Finding(6, "no answer", "wait"));
         watch(route);
+        await().until(() -> !watch.readiness().isEmpty());
+        assertThat(watch.recheck().getFirst())
+                .succeedsWithin(Duration.ofSeconds(30))
+                .isEqualTo(false);
+        assertThat(watch.lastingProblems()).hasSize(1);
         var former = station.vip;
         station.vip = new Watchable(new Scripted(MonitorKind.ROUTE, "rtb-2"));
         watch.retire(former);
-        assertThat(station.ready).containsExactly(true);
+        assertThat(watch.lastingProblems()).isEmpty();
     }
 
     @Test
@@ -269,7 +277,7 @@ class DriftWatchTest {
 
     @Test
     void whatKeepsTheAddressFromBeingRaisedIsToldOnceAndWhenItIsOver() {
-        var readiness = new Readiness(new NoticeLog(history), _ -> true);
+        var readiness = new Readiness(new NoticeLog(history), () -> {});
         var noRegion = new Finding(9, "no region", "name one");
         var noZone = new Finding(10, "no zone", "create it");
         readiness.report("aws_eip", List.of(noRegion));
@@ -341,12 +349,6 @@ class DriftWatchTest {
         volatile Duration limit = Duration.ofSeconds(10);
         final DriftRules rules = new DriftRules(Duration.ofMillis(20), Duration.ZERO, false);
         final AtomicInteger roleQueries = new AtomicInteger();
-        final List<Boolean> ready = new CopyOnWriteArrayList<>();
-
-        @Override
-        public boolean ready(boolean now) {
-            return ready.add(now);
-        }
 
         @Override
         public VirtualIp vip() {

@@ -85,12 +85,14 @@ class HostWatchTest {
         announce(new Announcement.TargetLifecycleState("Terminated"));
         watch.watch(true);
         await().atMost(LIMIT).until(() -> told("no other node can lead") == 1);
+        assertThat(watch.termination()).get().asString().contains("Terminated");
         aws.unplug(INSTANCE);
         await().pollDelay(Duration.ofSeconds(2))
                 .until(() -> told("AWS no longer announces the termination") == 0);
         aws.metadata().announce(INSTANCE, List.of());
         aws.plug(INSTANCE);
         await().atMost(LIMIT).until(() -> told("AWS no longer announces the termination") == 1);
+        assertThat(watch.termination()).isEmpty();
         assertThat(orders).isEmpty();
     }
 

@@ -87,6 +87,11 @@ final class ReleasedRepliesTest extends MeshFixture {
         assertThat(reply(peer, question.formatted("CHANGED"))).isEqualTo("readiness ");
         assertThat(reply(peer, question.formatted("LATER"))).isEqualTo("readiness ");
 
+        assertThat(reply(peer, "role {\"role\":\"LEADER\",\"recheck\":false}"))
+                .startsWith("role {\"findings\":[")
+                .endsWith("],\"history\":\"NONE\",\"verified\":false,\"outage\":\"\"}");
+        assertThat(reply(peer, "role {\"role\":\"LATER\"}")).isEmpty();
+
         assertThat(reply(peer, "record 2 " + RECORD_2)).isEqualTo(RECORD_2);
         assertThat(reply(peer, "record " + RECORD)).isEqualTo(RECORD);
         Path file = directory.resolve("pgwatchdog-" + ports[0] + ".record");

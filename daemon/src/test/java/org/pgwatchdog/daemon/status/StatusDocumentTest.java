@@ -50,6 +50,17 @@ class StatusDocumentTest {
                     new PromotionSummary("failover", OptionalInt.of(1), 2, OptionalLong.of(96)),
                     true);
 
+    private static final PrimaryAddressReport PRIMARY_ADDRESS =
+            new PrimaryAddressReport(
+                    "10.0.0.2",
+                    "command",
+                    false,
+                    Optional.empty(),
+                    Optional.empty(),
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    Optional.of("no node has assigned the address"));
     private static final KnownProblem CHANGED =
             new KnownProblem(8, "it leads to eni-2", "find out who");
 
@@ -572,7 +583,7 @@ class StatusDocumentTest {
                 NOW,
                 List.of(new NoticeLog.Problem("PEER_REFUSED_US", "node 0 refuses this node")),
                 Duration.ofSeconds(90),
-                Optional.empty());
+                replication.forecast().map(_ -> PRIMARY_ADDRESS));
     }
 
     private static JsonObject json(StatusDocument document) {

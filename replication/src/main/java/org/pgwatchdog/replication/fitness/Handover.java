@@ -136,11 +136,12 @@ public final class Handover {
                 .toList();
     }
 
-    /// A Pgpool-II that serves only some clients is better than one that serves none.
+    /// A Pgpool-II that serves only some clients, or only until the next failover, is better than one that serves none.
     private boolean servesClients(Candidate candidate) {
         List<HostFinding> others =
                 candidate.findings().stream()
                         .filter(one -> one.kind() != FindingKind.POOL_REFUSES_CLIENTS)
+                        .filter(one -> one.kind() != FindingKind.PCP_FAILS)
                         .filter(one -> one.kind() != FindingKind.POOL_CERTIFICATE_INVALID)
                         .toList();
         return role.outage(others).isEmpty() && !role.assess(others, candidate.primary()).isUnfit();

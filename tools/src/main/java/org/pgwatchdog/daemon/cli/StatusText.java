@@ -191,6 +191,9 @@ final class StatusText {
         } else {
             line("primary", name + "on node " + address.holder() + how);
         }
+        if (address.outage() != null) {
+            more("clients NOT SERVED: " + address.outage(), Tone.BAD);
+        }
         if (address.holder() != null && address.problem() != null) {
             more("on this node: " + address.problem(), Tone.BAD);
         }

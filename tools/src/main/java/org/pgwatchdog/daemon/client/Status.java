@@ -154,6 +154,7 @@ public record Status(
             boolean held,
             @Nullable Integer holder,
             @Nullable String problem,
+            @Nullable String outage,
             List<AddressNode> nodes,
             List<Monitor> monitors,
             List<Readiness> readiness) {

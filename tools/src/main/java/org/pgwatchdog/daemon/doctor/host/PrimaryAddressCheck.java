@@ -122,6 +122,12 @@ record PrimaryAddressCheck(WatchdogSettings settings, DaemonView daemon, LocalPr
                                 warn(
                                         one,
                                         "set the same primary address on that node, and restart its pgwatchdog")));
+        if (known.holder() != null && known.outage() != null) {
+            findings.add(
+                    fail(
+                            "clients are not served at " + address + ": " + known.outage(),
+                            "run pgwatchdog status and pgwatchdog events on the primary's host"));
+        }
         if (known.holder() == null) {
             findings.add(
                     fail(

@@ -56,6 +56,14 @@ final class PrimaryAddressCheckTest {
     }
 
     @Test
+    void assignedAddressThatServesNoClientFails() {
+        assertThat(
+                        texts(
+                                "{primaryAddress: {address: '192.0.2.9', holder: 0, outage: blocked, nodes: []}}"))
+                .containsExactly("clients are not served at 192.0.2.9: blocked");
+    }
+
+    @Test
     void daemonThatWasNotRestartedIsReported() {
         assertThat(texts("{}"))
                 .singleElement()
