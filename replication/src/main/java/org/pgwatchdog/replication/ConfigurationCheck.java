@@ -43,7 +43,12 @@ final class ConfigurationCheck {
     /// A line of a configuration file.
     ///
     /// @param place the file and the number of the line; empty for an error that has none
-    private record Line(String name, String value, String place, String error) {}
+    private record Line(String name, String value, String place, String error) {
+        /// A starting server reads the files before it loads its libraries, so an error in such a line causes only a warning.
+        boolean isOfExtension() {
+            return name.contains(".");
+        }
+    }
 
     ConfigurationCheck(Sql sql) {
         this.sql = sql;
@@ -88,6 +93,7 @@ final class ConfigurationCheck {
         Details findings =
                 Details.NONE
                         .with(error(lines, pending, rejected))
+                        .with(ignoredSetting(lines, pending))
                         .with(pendingRestart(pending))
                         .with(recoveryTarget(lines))
                         .with(state.get(1).equals("t") ? archiverFailing() : Trouble.NONE);
@@ -109,7 +115,7 @@ final class ConfigurationCheck {
     /// A change that waits for a restart is listed as an error, too.
     private static Trouble error(List<Line> lines, List<String> pending, boolean rejected) {
         return lines.stream()
-                .filter(line -> !line.error().isEmpty())
+                .filter(line -> !line.error().isEmpty() && !line.isOfExtension())
                 .filter(line ->
                         rejected || (!line.name().isEmpty() && !pending.contains(line.name())))
                 .findFirst()
@@ -125,6 +131,27 @@ final class ConfigurationCheck {
                                         + (rejected ? "ignores reloads and " : "")
                                         + "would not start again",
                                 "correct the file, then reload PostgreSQL"))
+                .orElse(Trouble.NONE);
+    }
+
+    private static Trouble ignoredSetting(List<Line> lines, List<String> pending) {
+        return lines.stream()
+                .filter(line ->
+                        !line.error().isEmpty()
+                                && line.isOfExtension()
+                                && !pending.contains(line.name()))
+                .findFirst()
+                .map(line ->
+                        new Trouble(
+                                Trouble.Code.SETTING_IGNORED,
+                                "PostgreSQL ignores "
+                                        + line.name()
+                                        + " at "
+                                        + line.place()
+                                        + ", because the extension does not accept this name or value",
+                                line.place().contains("/postgresql.auto.conf:")
+                                        ? "run: pgwatchdog database reset " + line.name()
+                                        : "correct the file, then reload PostgreSQL"))
                 .orElse(Trouble.NONE);
     }
 

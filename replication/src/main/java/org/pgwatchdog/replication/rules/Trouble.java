@@ -57,7 +57,10 @@ public record Trouble(Code code, String cause, String remedy) {
         REPEATED_FAILOVERS,
         UNMANAGED_SLOT,
         SLOT_AT_RISK,
-        REPLAY_BACKLOG
+        REPLAY_BACKLOG,
+        SETTING_IGNORED,
+        CONFIGURATION_MISSED,
+        CONFIGURATION_EDITED
     }
 
     /// A trouble that only a new copy of the primary ends.
