@@ -8,6 +8,8 @@ module org.pgwatchdog.database {
     exports org.pgwatchdog.database;
     exports org.pgwatchdog.database.messages to
             org.pgwatchdog.replication;
+    exports org.pgwatchdog.database.configuration to
+            org.pgwatchdog.replication;
     exports org.pgwatchdog.database.rebuild to
             org.pgwatchdog.replication;
 }

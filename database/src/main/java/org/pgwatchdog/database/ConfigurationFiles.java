@@ -1,18 +1,27 @@
 package org.pgwatchdog.database;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.files.FileMetadata;
+import org.pgwatchdog.database.configuration.TrialConfiguration;
 
 /// Changes the configuration files of a server on an operator's request. Blocks.
 public final class ConfigurationFiles {
     private static final String PREVIOUS = ".pgwatchdog-previous";
+
+    /// A larger file is read only in part.
+    private static final int FILE_BYTES_MAX = 1 << 20;
+
+    /// Where the packages put the extensions, relative to the programs.
+    private static final List<String> LIBRARIES =
+            List.of("../lib/postgresql", "../lib64/pgsql", "../lib");
 
     private final DataDirectory data;
 
@@ -20,12 +29,12 @@ public final class ConfigurationFiles {
         this.data = server.data();
     }
 
-    /// Whether `postgresql.auto.conf` has temporary lines for the start of a standby, which a change must not disturb.
+    /// Whether `postgresql.auto.conf` has temporary lines for the start of a standby.
     public boolean hasStartOverrides() {
         return new StartOverrides(data).exist();
     }
 
-    /// Has PostgreSQL parse its configuration together with this assignment.
+    /// Has PostgreSQL parse its configuration together with this assignment, which other users can see on its command line.
     ///
     /// @return the value in the parameter's base unit
     /// @throws IOException with PostgreSQL's message, if it would not start with this configuration
@@ -36,13 +45,61 @@ public final class ConfigurationFiles {
     /// Sets a parameter in `postgresql.auto.conf`, or removes it. `ALTER SYSTEM` is not used, because it could undo a
     /// concurrent change of `synchronous_standby_names`.
     public void setParameter(String name, Optional<String> value) throws IOException {
-        Pattern line = Pattern.compile("(?is)\\s*" + Pattern.quote(name) + "[\\s='].*");
-        synchronized (HostFiles.AUTO_LOCK) {
-            if (hasStartOverrides()) {
-                throw new IOException("the server is being restarted");
-            }
-            List<String> lines = value.map(text -> HostFiles.line(name, text)).stream().toList();
-            boolean _ = HostFiles.replaceLines(data.path(), line, lines);
+        new StartOverrides(data).changePermanentLines(auto -> auto.with(name, value));
+    }
+
+    /// The values in `postgresql.auto.conf`, without the temporary lines, by their names in lower case.
+    public Map<String, String> parameters() throws IOException {
+        return new StartOverrides(data).permanentLines().values();
+    }
+
+    /// The configuration that the server would have after [#setParameter]. Only for pgwatchdog's own modules.
+    ///
+    /// @param alone whether all other parameters have their defaults
+    @SuppressWarnings("exports")
+    public TrialConfiguration trial(String name, Optional<String> value, boolean alone)
+            throws IOException {
+        AutoConf others =
+                alone ? new AutoConf(List.of()) : new StartOverrides(data).permanentLines();
+        return new ScratchDirectory(data, others.with(name, value), alone);
+    }
+
+    public Path dataDirectory() {
+        return data.path();
+    }
+
+    /// Whether the database has data checksums.
+    public boolean hasChecksums() throws IOException {
+        return PostgresPrograms.of(data)
+                .printControlData()
+                .matches("(?s).*Data page checksum version: *[1-9].*");
+    }
+
+    /// The directory that PostgreSQL calls `$libdir`.
+    public Path libraryDirectory() throws IOException {
+        Path programs = Installation.programs(data, data.version());
+        return LIBRARIES.stream()
+                .map(programs::resolve)
+                .filter(one -> Files.exists(one.resolve("plpgsql.so")))
+                .findFirst()
+                .orElseThrow(() -> new IOException("could not find the libraries of " + programs));
+    }
+
+    /// The text of [#storeApplied]; empty if there is none.
+    public String applied() throws IOException {
+        Path file = data.path().resolve(HostFiles.APPLIED);
+        return Files.exists(file) ? read(file) : "";
+    }
+
+    /// Stores a text that rewinds and base backups keep together with `postgresql.auto.conf`.
+    public void storeApplied(String text) throws IOException {
+        store(HostFiles.APPLIED, text);
+    }
+
+    /// The bytes of a file as Latin-1 characters.
+    public static String read(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.ISO_8859_1);
         }
     }
 

@@ -45,7 +45,7 @@ public record DataDirectory(Path path) {
     /// The entries that can appear in a directory after it has been emptied.
     private static final Pattern LEFTOVERS =
             Pattern.compile(
-                    "pg_wal|standby\\.signal.*|postgresql\\.auto\\.conf.*|pgwatchdog\\.(pgpass|overrides).*"
+                    "pg_wal|standby\\.signal.*|postgresql\\.auto\\.conf.*|pgwatchdog\\.(pgpass|overrides|applied).*"
                             + "|postmaster\\.(pid|opts)|log|current_logfiles|core(\\.[0-9]+)?");
 
     /// What a server does.

@@ -16,8 +16,11 @@ final class HostFiles {
     /// PostgreSQL reads it last, so it overrides what scripts have written elsewhere.
     static final String AUTO = "postgresql.auto.conf";
 
+    /// Lists the cluster's stored changes that [#AUTO] contains.
+    static final String APPLIED = "pgwatchdog.applied";
+
     /// The host's files that pgwatchdog changes, and that a base backup replaces by edited versions.
-    static final List<String> SETTINGS = List.of(AUTO, StartOverrides.LIST);
+    static final List<String> SETTINGS = List.of(AUTO, StartOverrides.LIST, APPLIED);
 
     /// Several threads may change [#AUTO] at the same time.
     static final Object AUTO_LOCK = new Object();

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.pgwatchdog.command.files.DurableFiles;
 
@@ -55,6 +56,30 @@ record StartOverrides(DataDirectory data) {
                 write(LIST, listed);
                 write(HostFiles.AUTO, auto);
             }
+        }
+    }
+
+    /// The other lines of `postgresql.auto.conf`.
+    AutoConf permanentLines() throws IOException {
+        synchronized (HostFiles.AUTO_LOCK) {
+            List<String> auto = read(HostFiles.AUTO);
+            read(LIST).forEach(line -> removeLast(auto, line));
+            return new AutoConf(auto);
+        }
+    }
+
+    /// Changes the other lines. The temporary ones stay at the end, so that they still take precedence.
+    void changePermanentLines(UnaryOperator<AutoConf> change) throws IOException {
+        synchronized (HostFiles.AUTO_LOCK) {
+            List<String> listed = read(LIST);
+            List<String> auto = read(HostFiles.AUTO);
+            List<String> temporary = listed.stream().filter(auto::contains).toList();
+            temporary.forEach(line -> removeLast(auto, line));
+            List<String> changed = new ArrayList<>(change.apply(new AutoConf(auto)).lines());
+            changed.addAll(temporary);
+            write(HostFiles.AUTO, changed);
+            // primary-fence.sh may have appended a line to the file that was just replaced.
+            add(read(LIST).stream().filter(line -> !listed.contains(line)).toList());
         }
     }
 
