@@ -15,8 +15,7 @@ import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.daemon.bridge.BridgedPool;
-import org.pgwatchdog.daemon.configuration.ConfigurationRequests;
-import org.pgwatchdog.daemon.configuration.ConfigurationRollout;
+import org.pgwatchdog.daemon.configuration.ClusterConfiguration;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.failover.FencedDatabases;
@@ -25,7 +24,6 @@ import org.pgwatchdog.daemon.failover.OrderJson;
 import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.daemon.failover.RolePassword;
 import org.pgwatchdog.daemon.http.DatabaseCheckPort;
-import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.daemon.placement.LocalServers;
 import org.pgwatchdog.daemon.primary.AddressRequests;
@@ -55,7 +53,7 @@ final class DatabaseServices implements AutoCloseable {
     private final RecordMembers records;
     private final Optional<ManagedReplication> replication;
     private final FencedDatabases fencing;
-    private final ConfigurationRequests configuration;
+    private final ClusterConfiguration configuration;
     private final FailoverReadiness readiness;
     private final Optional<PrimaryAddress> primaryAddress;
 
@@ -92,9 +90,13 @@ final class DatabaseServices implements AutoCloseable {
                         this::isMistakenPromotion,
                         this::mayResume);
         this.configuration =
-                new ConfigurationRequests(
+                new ClusterConfiguration(
+                        node.settings(),
+                        node.snapshot(),
+                        replication,
                         node.peers(),
-                        replication.map(ManagedReplication::configurators).orElse(List.of()));
+                        records.witness(),
+                        node.notices());
         this.readiness =
                 new FailoverReadiness(
                         node.options(),
@@ -116,6 +118,8 @@ final class DatabaseServices implements AutoCloseable {
             pool.useReplication(managed);
             managed.maintenance().governs(fencing);
             managed.useEvidence(readiness);
+            managed.beforePromotion(configuration::beforePromotion);
+            readiness.contribute(configuration::findings);
         });
     }
 
@@ -192,6 +196,7 @@ final class DatabaseServices implements AutoCloseable {
     /// Starts the other services, and returns at once. Call it when the bridge runs and this node answers its peers.
     void start() {
         replication.ifPresent(ManagedReplication::start);
+        configuration.start();
         readiness.start();
         primaryAddress.ifPresent(PrimaryAddress::start);
     }
@@ -258,19 +263,7 @@ final class DatabaseServices implements AutoCloseable {
 
     /// Changes the configuration of all servers. Blocks.
     ControlAnswer configure(ControlRequest.Configure request) {
-        if (replication.isEmpty()) {
-            return ControlAnswer.failed("this command needs manage_replication = on");
-        }
-        return CoreAnswers.await(node.snapshot().get())
-                .map(now ->
-                        new ConfigurationRollout(
-                                node.settings().get(),
-                                now,
-                                replication.get(),
-                                configuration,
-                                node.notices()))
-                .map(rollout -> rollout.run(request))
-                .orElseGet(() -> ControlAnswer.failed("the node is stopping or overloaded"));
+        return configuration.run(request);
     }
 
     /// Call it after the primary address is released and the bridge is closed. Fencing ends last.
@@ -279,6 +272,7 @@ final class DatabaseServices implements AutoCloseable {
         CloseAll.run(
                 () -> primaryAddress.ifPresent(PrimaryAddress::close),
                 readiness::close,
+                configuration::close,
                 () -> replication.ifPresent(ManagedReplication::close),
                 records::close,
                 fencing::close);

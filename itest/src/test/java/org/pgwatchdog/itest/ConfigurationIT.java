@@ -6,9 +6,11 @@ import static org.pgwatchdog.itest.InstalledCluster.STEP;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Browser;
 import org.pgwatchdog.itest.net.FailureLogs;
 import org.pgwatchdog.itest.net.LocalHttp;
@@ -86,10 +88,17 @@ class ConfigurationIT extends ProcedureScenario {
                 .contains("invalid value for parameter");
         assertThat(refusal(0, "pgwatchdog database set shared_preload_libraries absent"))
                 .contains("is not installed");
+        assertThat(refusal(0, "pgwatchdog database set max_wal_size 16"))
+                .contains("PostgreSQL would not start");
+        assertThat(refusal(0, "pgwatchdog database reset work_meme"))
+                .contains("unrecognized configuration parameter");
         Map.of(
-                        "host all all all reject", "would refuse the role pgwatchdog",
-                        "host all all 198.51.100.0/99 md5", "has an error in line 1",
-                        "local all all reject", "the previous configuration was restored")
+                        "host all all all reject",
+                        "would refuse the role pgwatchdog",
+                        "host all all 198.51.100.0/99 md5",
+                        "has an error in line 1",
+                        "local all all reject",
+                        "the previous configuration was restored")
                 .forEach((rule, reason) -> {
                     cluster.sh(0, "sed -i '1i " + rule + "' " + HBA);
                     String printed = refusal(0, APPLY_RULES);
@@ -102,7 +111,7 @@ class ConfigurationIT extends ProcedureScenario {
 
     @Test
     @Order(3)
-    void aHostThatWasDownIsReportedAndGetsTheChangeLater() {
+    void aHostThatWasDownAppliesTheChangesWhenItReturns() {
         cluster.sh(2, "systemctl stop pgwatchdog");
         append(
                 1,
@@ -110,22 +119,25 @@ class ConfigurationIT extends ProcedureScenario {
                 REPORTS,
                 "host all all all reject",
                 "host replication all all reject");
-        String set = "pgwatchdog database set lock_timeout 1min";
+        String set = "echo 1min | pgwatchdog database set lock_timeout --stdin";
 
         assertThat(refusal(1, set))
                 .contains(
                         "changed and reloaded backends 0, 1",
-                        "repeat this command later for backend 2");
+                        "will be applied automatically to backend 2");
         assertThat(refusal(1, APPLY_RULES))
-                .contains("+ pg_hba.conf: " + REPORTS, "later for backend 2");
+                .contains("+ pg_hba.conf: " + REPORTS, "automatically to backend 2");
         cluster.sh(2, "systemctl start pgwatchdog");
 
-        awaitWarnings(
-                "lock_timeout is '0' on the host of backend 2",
-                "pg_hba.conf on the host of backend 2 lacks");
-        assertThat(cluster.type(1, set)).contains("changed and reloaded backend 2;");
-        cluster.type(1, PAGE, "copy both files to all servers:");
-        assertThat(cluster.sh(2, "cat " + HBA)).contains(REPORTS);
+        Await.until(
+                "backend 2 has the rules",
+                STEP,
+                () ->
+                        Optional.of(cluster.sh(2, "cat " + HBA))
+                                .filter(text -> !text.contains(REPORTS)));
+        assertThat(cluster.sql(2, "SHOW lock_timeout")).isEqualTo("1min");
+        assertThat(cluster.type(1, PAGE, "copy both files to all servers:"))
+                .contains("nothing was changed");
     }
 
     /// The new address needs new rules on the existing hosts, whose files now end with `reject`.

@@ -52,6 +52,9 @@ public interface Cluster {
     /// @return why not; empty if it is done
     Optional<String> setAttached(int backend, boolean attached);
 
+    /// Gives the servers of this host the changes of the configuration that they have missed. Returns at once if there are none.
+    default void beforePromotion() {}
+
     /// Tells the cluster that this backend is the primary now. Returns at once.
     default void promoted(int backend) {}
 

@@ -12,11 +12,39 @@ final class Confidential {
             Pattern.compile(
                     "(?i).*(_command|conninfo)|.*\\..*(pass|secret|key|token|salt|url|dsn).*");
 
+    private static final Pattern MORE_PARAMETERS =
+            Pattern.compile(
+                    "(?i).*\\.(.*_)?((db)?uris?|pwd|credentials?|conn(ection)?(_?str(ing)?)?)(_.*)?");
+
+    /// A password in a URI or in a connection string, or the result of [#shown].
+    private static final Pattern VALUES =
+            Pattern.compile("(?i)://[^/@\\s]*:[^\\s]*@|(password|pwd)\\s*=|^\\(not shown, ");
+
     private Confidential() {}
 
-    /// Whether the value of this parameter must not be shown.
-    static boolean isParameter(String name) {
+    /// Whether all releases hide the value of this parameter, and replace it by its bare [#checksum] in a copy.
+    static boolean isHiddenByAllReleases(String name) {
         return PARAMETERS.matcher(name).matches();
+    }
+
+    /// Whether this value must not be shown.
+    static boolean isSecret(String name, String value) {
+        return !value.isEmpty()
+                && (isHiddenByAllReleases(name)
+                        || MORE_PARAMETERS.matcher(name).matches()
+                        || VALUES.matcher(value).find());
+    }
+
+    /// The value, or a placeholder if it is a secret.
+    static String shown(String name, String value) {
+        return isSecret(name, value) && !value.startsWith("(not shown, ")
+                ? "(not shown, checksum " + checksum(value) + ")"
+                : value;
+    }
+
+    /// The message without this value, if that is a secret.
+    static String hiddenIn(String message, String name, String value) {
+        return isSecret(name, value) ? message.replace(value, shown(name, value)) : message;
     }
 
     /// A checksum that reveals a difference, but is too short to identify a password.

@@ -35,6 +35,9 @@ public final class ConfigurationCopy {
     private static final String BUILT_IN = "default.";
     private static final String ORIGIN = "origin.";
 
+    /// The operator's own value of [#INTENDED], if [#hideSecrets] has added to it.
+    private static final String DECLARED = "intended";
+
     /// A larger file is neither copied nor compared.
     static final int RULES_BYTES_MAX = 128 << 10;
 
@@ -53,6 +56,21 @@ public final class ConfigurationCopy {
 
     private ConfigurationCopy(Properties entries) {
         this.entries = entries;
+        hideSecrets();
+    }
+
+    /// Hides the secrets that earlier releases do not recognize. Such a release would see a difference and show its own value,
+    /// so it is told that the difference is intended.
+    private void hideSecrets() {
+        for (String name : names().sorted().toList()) {
+            String value = entries.getProperty(VALUE + name, "");
+            if (!Confidential.isHiddenByAllReleases(name) && Confidential.isSecret(name, value)) {
+                String intended = entries.getProperty(VALUE + INTENDED, "");
+                entries.putIfAbsent(DECLARED, intended);
+                entries.setProperty(VALUE + INTENDED, intended + "," + name);
+                entries.setProperty(VALUE + name, Confidential.shown(name, value));
+            }
+        }
     }
 
     /// Reads the configuration of a running server of this host, and stores the copy. Blocks.
@@ -74,7 +92,7 @@ public final class ConfigurationCopy {
                                     Files.readString(file, StandardCharsets.ISO_8859_1)));
                 }
             } else if (!SettingComparison.belongsToHost(name)) {
-                boolean hidden = Confidential.isParameter(name) && !row.get(1).isEmpty();
+                boolean hidden = Confidential.isHiddenByAllReleases(name) && !row.get(1).isEmpty();
                 entries.setProperty(
                         VALUE + name, hidden ? Confidential.checksum(row.get(1)) : row.get(1));
                 entries.setProperty(BUILT_IN + name, row.get(2));
@@ -147,9 +165,10 @@ public final class ConfigurationCopy {
 
     /// The names in [#INTENDED].
     List<String> intended() {
-        return List.of(
-                entries.getProperty(VALUE + INTENDED, "")
-                        .toLowerCase(Locale.ROOT)
-                        .split("[\\s,]+", -1));
+        return namesIn(entries.getProperty(DECLARED, entries.getProperty(VALUE + INTENDED, "")));
+    }
+
+    static List<String> namesIn(String intended) {
+        return List.of(intended.toLowerCase(Locale.ROOT).split("[\\s,]+", -1));
     }
 }

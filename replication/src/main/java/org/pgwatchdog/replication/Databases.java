@@ -302,6 +302,13 @@ final class Databases implements AutoCloseable {
         if (order.kind().isRebuild() && isHere(order.backend())) {
             return supervisor.rebuild(RebuildRequest.of(order));
         }
+        if (order.kind() == Order.Kind.PROMOTE && isHere(order.backend())) {
+            long failoverOrders = database.failoverOrders();
+            cluster.beforePromotion();
+            if (database.failoverOrders() != failoverOrders) {
+                return Reply.failed(order.backend(), "a later failover has begun");
+            }
+        }
         if (order.kind() == Order.Kind.REJOIN && supervisor.isResponsible()) {
             supervisor.order(Upkeep.Order.FOLLOW);
             return supervisor.complete(Reply.of(database.report()));

@@ -7,13 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.pgwatchdog.replication.ServerProfile.Source;
 
 /// Finds the values that PostgreSQL's parser accepts, but with which the server would not start or could not be part of the cluster.
 ///
-/// @param owner a superuser's sessions with the server of this host
+/// @param settings the configuration with the new value
 /// @param servers the number of servers in the cluster
-record HarmfulValues(Source owner, int servers) {
+record HarmfulValues(Settings settings, int servers) {
+    /// The name by which [Settings] is asked for the directory of the libraries.
+    static final String LIBDIR = "$libdir";
+
     private static final Path MEMORY = Path.of("/proc/meminfo");
     private static final int BLOCK_BYTES = 8192;
 
@@ -23,6 +25,12 @@ record HarmfulValues(Source owner, int servers) {
 
     private static final Map<String, String> NEEDED_BY_REPLICATION =
             Map.of("wal_level", "minimal", "hot_standby", "off", "full_page_writes", "off");
+
+    /// The parameters of a server.
+    interface Settings {
+        /// The value in its base unit; empty if this version of PostgreSQL lacks the parameter.
+        String get(String name) throws IOException;
+    }
 
     /// Why this parameter cannot be set on all servers, whatever its value; empty if it can.
     static Optional<String> objectionToParameter(String name) {
@@ -45,14 +53,14 @@ record HarmfulValues(Source owner, int servers) {
     ///
     /// @param value in the parameter's base unit
     Optional<String> objectionTo(String name, String value) throws IOException {
-        if (current("allow_alter_system").equals("off")) {
+        if (settings.get("allow_alter_system").equals("off")) {
             return Optional.of(
                     "allow_alter_system is off, so another tool manages the configuration of this server");
         }
         if (value.equals(NEEDED_BY_REPLICATION.get(name))
                 || (name.equals("wal_log_hints")
                         && value.equals("off")
-                        && current("data_checksums").equals("off"))) {
+                        && settings.get("data_checksums").equals("off"))) {
             return Optional.of(
                     "the standbys or pg_rewind would not work with " + name + " = " + value);
         }
@@ -66,7 +74,7 @@ record HarmfulValues(Source owner, int servers) {
                             .filter(_ -> Long.parseLong(value) < servers + 2);
             case "max_connections", "superuser_reserved_connections", "reserved_connections" ->
                     ofConnections(name, value);
-            case "shared_buffers", "wal_buffers", "huge_pages" -> ofMemory(name, value);
+            case "shared_buffers", "wal_buffers" -> ofMemory(name, value);
             case "shared_preload_libraries",
                     "session_preload_libraries",
                     "local_preload_libraries",
@@ -85,7 +93,7 @@ record HarmfulValues(Source owner, int servers) {
                         "max_connections",
                         "superuser_reserved_connections",
                         "reserved_connections")) {
-            long count = Long.parseLong("0" + (one.equals(name) ? value : configured(one)));
+            long count = Long.parseLong("0" + (one.equals(name) ? value : settings.get(one)));
             free += one.equals("max_connections") ? count : -count;
         }
         // Each node keeps a session for its health check, and Pgpool-II opens another one.
@@ -125,36 +133,17 @@ record HarmfulValues(Source owner, int servers) {
     }
 
     private Optional<String> missingLibrary(String name, String value) throws IOException {
-        String libdir =
-                owner.row(2, "SELECT setting, 1 FROM pg_config WHERE name = 'PKGLIBDIR'")
-                        .getFirst();
+        if (value.isEmpty()) {
+            return Optional.empty();
+        }
+        String libdir = settings.get(LIBDIR);
         String path =
-                name.startsWith("local_") ? "$libdir/plugins" : current("dynamic_library_path");
-        Path data = Path.of(current("data_directory"));
+                name.startsWith("local_")
+                        ? "$libdir/plugins"
+                        : settings.get("dynamic_library_path");
+        Path data = Path.of(settings.get("data_directory"));
         return HostRequirements.libraries(value).stream()
                 .filter(library -> !HostRequirements.isInstalled(library, libdir, path, data))
                 .findFirst();
-    }
-
-    /// Empty if this version of PostgreSQL lacks the parameter.
-    private String current(String name) throws IOException {
-        return owner.row(
-                        2,
-                        "SELECT 1, coalesce(current_setting(%s, true), '')"
-                                .formatted(Sql.literal(name)))
-                .getLast();
-    }
-
-    /// The number that the next start would use.
-    private String configured(String name) throws IOException {
-        String literal = Sql.literal(name);
-        return owner.row(
-                        2,
-                        "SELECT 1, coalesce((SELECT setting FROM pg_file_settings WHERE lower(name) = "
-                                + literal
-                                + " AND setting ~ '^[0-9]+$' ORDER BY seqno DESC LIMIT 1), current_setting("
-                                + literal
-                                + ", true), '')")
-                .getLast();
     }
 }

@@ -69,7 +69,7 @@ public record PrimaryConfiguration(
             if (wanted != null
                     && HarmfulValues.objectionToParameter(name).isEmpty()
                     && HarmfulValues.ofMemory(name, wanted.value()).isEmpty()
-                    && (!Confidential.isParameter(name)
+                    && (!Confidential.isSecret(name, wanted.value())
                             || wanted.equals(visible.settings().get(name)))) {
                 values.put(name, wanted.text());
             }

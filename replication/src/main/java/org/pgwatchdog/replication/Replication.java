@@ -545,6 +545,18 @@ public final class Replication implements AutoCloseable {
         return databases.local().stream().map(one -> new ServerReadiness(plan, one)).toList();
     }
 
+    /// Creates the objects that change the configuration of this host's servers.
+    public List<ServerConfigurator> configurators(ClusterLogins logins) {
+        return databases.local().stream()
+                .map(one ->
+                        new ServerConfigurator(
+                                one.member().backend(),
+                                one.local().orElseThrow(),
+                                logins,
+                                one::change))
+                .toList();
+    }
+
     /// A recent report of each database, for a status. Waits half a second at most.
     ///
     /// If a standby's report is older than the primary's, the WAL that was written in between looks like lag, and like a loss in

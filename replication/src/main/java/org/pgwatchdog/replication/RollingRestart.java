@@ -2,6 +2,7 @@ package org.pgwatchdog.replication;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -14,6 +15,7 @@ import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.planned.CatchUp;
 import org.pgwatchdog.replication.planned.Preparation;
+import org.pgwatchdog.replication.rules.Details;
 import org.pgwatchdog.replication.rules.MaintenanceMode;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.RestartPlan;
@@ -134,13 +136,27 @@ public final class RollingRestart {
             if (!problem.isNone()) {
                 throw StepFailure.of(refusal + problem);
             }
-            configured.put(one.backend(), reply.report());
+            configured.put(one.backend(), withoutSecrets(reply.report()));
             changed.addAll(
                     Stream.of(reply.text().split(" ", -1))
                             .filter(name -> !name.isEmpty())
                             .toList());
         }
         return new RestartPlan(primary, configured, changed);
+    }
+
+    private static Report withoutSecrets(Report report) {
+        Details details = report.details();
+        Map<String, String> values = new TreeMap<>(details.settings());
+        values.replaceAll(Confidential::shown);
+        return report.with(
+                new Details(
+                        details.history(),
+                        details.upstream(),
+                        details.flags(),
+                        values,
+                        details.warnings(),
+                        details.logicalSlots()));
     }
 
     private Optional<String> reasonAgainstSwitchover(RestartPlan plan) {

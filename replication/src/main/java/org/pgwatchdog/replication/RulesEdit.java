@@ -164,6 +164,10 @@ final class RulesEdit implements ServerConfigurator.Edit {
                 ConfigurationFiles.replace(file.path(), file.after());
             }
         }
+    }
+
+    @Override
+    public void verify() throws IOException {
         validate(owner, logins, files.getFirst().after());
     }
 

@@ -123,7 +123,7 @@ record SettingComparison(ServerProfile primary, ServerProfile local, Map<String,
                 || text.equals(theirs.text())) {
             return Optional.empty();
         }
-        if (Confidential.isParameter(name)) {
+        if (Confidential.isSecret(name, value) || Confidential.isSecret(name, theirs.value())) {
             return Optional.of(ofConfidential(name, theirs, ours));
         }
         return Optional.of(

@@ -95,7 +95,8 @@ record SuccessorComparison(
         String name = difference.subject();
         ServerProfile.Setting wanted = pair.primary().settings().get(name);
         if (wanted == null
-                || Confidential.isParameter(name)
+                || Confidential.isHiddenByAllReleases(name)
+                || Confidential.isSecret(name, wanted.value())
                 || HarmfulValues.objectionToParameter(name).isPresent()) {
             return difference;
         }

@@ -3,7 +3,6 @@ package org.pgwatchdog.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,20 +10,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HarmfulValuesTest {
-    /// The server answers each question for a parameter with that parameter's value here, or with an empty text.
     private static HarmfulValues ofServerWith(Map<String, String> settings) {
-        return new HarmfulValues(
-                query ->
-                        List.of(
-                                List.of(
-                                        "1",
-                                        settings.entrySet().stream()
-                                                .filter(entry ->
-                                                        query.contains("'" + entry.getKey() + "'"))
-                                                .map(Map.Entry::getValue)
-                                                .findFirst()
-                                                .orElse(""))),
-                3);
+        return new HarmfulValues(name -> settings.getOrDefault(name, ""), 3);
     }
 
     @ParameterizedTest

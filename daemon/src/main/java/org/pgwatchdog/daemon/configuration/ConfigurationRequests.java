@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.failover.OrderJson;
 import org.pgwatchdog.daemon.peer.PeerRequests;
@@ -17,14 +18,16 @@ import org.pgwatchdog.daemon.peer.RequestType;
 import org.pgwatchdog.daemon.peer.RequestType.Codec;
 import org.pgwatchdog.daemon.peer.RequestType.Tls;
 import org.pgwatchdog.replication.ConfigurationChange;
+import org.pgwatchdog.replication.ConfigurationChange.Kind;
 import org.pgwatchdog.replication.ConfigurationChange.Outcome;
-import org.pgwatchdog.replication.ServerConfigurator;
+import org.pgwatchdog.replication.configuration.ServerResult;
+import org.pgwatchdog.replication.configuration.StoredChange;
 
 /// Sends and answers the requests for a [ConfigurationChange]. Thread-safe.
 ///
 /// A request between nodes is limited to 1 kB, but a reply is not. The sender therefore names only a ticket, and the receiver
 /// fetches the change with it. A change can make PostgreSQL run commands, so both requests need TLS.
-public final class ConfigurationRequests {
+final class ConfigurationRequests {
     private static final String PREFIX = "configuration ";
     private static final String CHECK = "check";
     private static final String APPLY = "apply";
@@ -34,23 +37,54 @@ public final class ConfigurationRequests {
     private static final RequestType<String, Outcomes> STEP =
             type(PREFIX, Outcomes.class, Duration.ofSeconds(45));
 
-    private static final RequestType<String, ConfigurationChange> FETCH =
-            type(PREFIX + "fetch ", ConfigurationChange.class, Duration.ofSeconds(10));
+    private static final RequestType<String, Offer> FETCH =
+            type(PREFIX + "fetch ", Offer.class, Duration.ofSeconds(10));
 
     private final PeerRequests peers;
-    private final List<ServerConfigurator> servers;
-    private final Map<String, ConfigurationChange> offered = new ConcurrentHashMap<>();
+    private final ConfigurationKeeper keeper;
+    private final Map<String, Offer> offered = new ConcurrentHashMap<>();
 
-    private record Outcomes(List<Outcome> outcomes) {
-        Outcomes {
-            outcomes = List.copyOf(outcomes);
+    /// The members of a [ConfigurationChange], which are all that an earlier release sends and reads.
+    private record Offer(
+            Kind kind, String name, String value, String hba, String ident, @Nullable Stamp stamp) {
+        static Offer of(ConfigurationChange change, @Nullable Stamp stamp) {
+            return new Offer(
+                    change.kind(),
+                    change.name(),
+                    change.value(),
+                    change.hba(),
+                    change.ident(),
+                    stamp);
+        }
+
+        ConfigurationChange change() {
+            return new ConfigurationChange(kind, name, value, hba, ident);
         }
     }
 
-    /// @param servers the servers of this host
-    public ConfigurationRequests(PeerRequests peers, List<ServerConfigurator> servers) {
+    /// The other members of a [StoredChange].
+    private record Stamp(long version, String systemId, List<String> replaced) {}
+
+    /// An earlier release sends and reads only the outcomes.
+    private record Outcomes(List<Outcome> outcomes, @Nullable List<ServerResult> results) {
+        Outcomes {
+            outcomes = List.copyOf(outcomes);
+        }
+
+        static Outcomes of(List<ServerResult> results) {
+            return new Outcomes(
+                    results.stream().map(ServerResult::outcome).toList(),
+                    results.isEmpty() ? null : results);
+        }
+
+        List<ServerResult> detailed() {
+            return results == null ? outcomes.stream().map(ServerResult::of).toList() : results;
+        }
+    }
+
+    ConfigurationRequests(PeerRequests peers, ConfigurationKeeper keeper) {
         this.peers = peers;
-        this.servers = List.copyOf(servers);
+        this.keeper = keeper;
         peers.register(STEP, this::answer);
         peers.register(FETCH, (_, ticket) -> Optional.ofNullable(offered.get(ticket)));
     }
@@ -66,26 +100,41 @@ public final class ConfigurationRequests {
                 Tls.REQUIRED);
     }
 
-    /// Checks or applies the change on the servers of these nodes, all at the same time. Blocks, with a limit.
+    /// Checks the change on the servers of these nodes, all at the same time. Blocks, with a limit.
     ///
     /// @param skipped returns the outcomes for a node that has reported none, given the reason
-    List<Outcome> run(
+    List<ServerResult> check(
             List<NodeId> nodes,
             ConfigurationChange change,
-            boolean apply,
+            BiFunction<NodeId, String, List<Outcome>> skipped) {
+        return run(nodes, CHECK, Offer.of(change, null), skipped);
+    }
+
+    /// Makes the change on the servers of one node, in the same way.
+    List<ServerResult> apply(
+            NodeId node, StoredChange stored, BiFunction<NodeId, String, List<Outcome>> skipped) {
+        var stamp = new Stamp(stored.version(), stored.systemId(), stored.replaced());
+        return run(List.of(node), APPLY, Offer.of(stored.change(), stamp), skipped);
+    }
+
+    private List<ServerResult> run(
+            List<NodeId> nodes,
+            String step,
+            Offer offer,
             BiFunction<NodeId, String, List<Outcome>> skipped) {
         String ticket = UUID.randomUUID().toString();
-        offered.put(ticket, change);
+        offered.put(ticket, offer);
         try {
-            List<Outcome> outcomes = new ArrayList<>();
-            for (var reply : peers.askAll(nodes, STEP, (apply ? APPLY : CHECK) + " " + ticket)) {
+            List<ServerResult> results = new ArrayList<>();
+            for (var reply : peers.askAll(nodes, STEP, step + " " + ticket)) {
                 try {
-                    outcomes.addAll(reply.await().outcomes());
+                    results.addAll(reply.await().detailed());
                 } catch (RequestFailure e) {
-                    outcomes.addAll(skipped.apply(reply.node(), describe(reply.node(), e)));
+                    skipped.apply(reply.node(), describe(reply.node(), e))
+                            .forEach(one -> results.add(ServerResult.of(one)));
                 }
             }
-            return outcomes;
+            return results;
         } finally {
             offered.remove(ticket);
         }
@@ -104,9 +153,21 @@ public final class ConfigurationRequests {
         if (words.length != 2 || !List.of(CHECK, APPLY).contains(words[0])) {
             return Optional.empty();
         }
-        ConfigurationChange change = peers.ask(sender, FETCH, words[1]);
-        boolean apply = words[0].equals(APPLY);
+        Offer offer = peers.ask(sender, FETCH, words[1]);
         return Optional.of(
-                new Outcomes(servers.stream().map(server -> server.run(change, apply)).toList()));
+                Outcomes.of(
+                        words[0].equals(APPLY) ? applyHere(offer) : keeper.check(offer.change())));
+    }
+
+    private List<ServerResult> applyHere(Offer offer) {
+        Stamp stamp = offer.stamp();
+        return stamp == null
+                ? keeper.applyWithoutVersion(offer.change())
+                : keeper.apply(
+                        new StoredChange(
+                                stamp.version(),
+                                stamp.systemId(),
+                                stamp.replaced(),
+                                offer.change()));
     }
 }

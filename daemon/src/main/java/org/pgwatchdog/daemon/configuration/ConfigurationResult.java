@@ -2,14 +2,27 @@ package org.pgwatchdog.daemon.configuration;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import org.pgwatchdog.replication.ConfigurationChange.Effect;
 import org.pgwatchdog.replication.ConfigurationChange.Outcome;
 
 /// What a change of the configuration has done, or would do, on each server.
 ///
 /// @param outcomes one for each backend, in their order
-public record ConfigurationResult(List<Outcome> outcomes) {
+/// @param stored whether a majority of the nodes has stored the change
+/// @param deferred the skipped backends that will get the stored change without another command
+/// @param offline the backends that accept no login, so that only their files are changed
+public record ConfigurationResult(
+        List<Outcome> outcomes,
+        List<String> warnings,
+        boolean stored,
+        List<Integer> deferred,
+        List<Integer> offline) {
+    /// A daemon of an earlier release sends only the outcomes.
     public ConfigurationResult {
+        warnings = List.copyOf(Objects.requireNonNullElse(warnings, List.of()));
+        deferred = List.copyOf(Objects.requireNonNullElse(deferred, List.of()));
+        offline = List.copyOf(Objects.requireNonNullElse(offline, List.of()));
         outcomes = outcomes.stream().sorted(Comparator.comparingInt(Outcome::backend)).toList();
     }
 

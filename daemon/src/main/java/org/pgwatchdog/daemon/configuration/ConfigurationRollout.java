@@ -1,6 +1,5 @@
 package org.pgwatchdog.daemon.configuration;
 
-import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,158 +8,225 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import org.pgwatchdog.bridge.conf.BridgeSettings;
-import org.pgwatchdog.bridge.conf.WatchdogSettings;
-import org.pgwatchdog.core.effect.NoticeLevel;
-import org.pgwatchdog.core.model.ClusterSnapshot;
+import java.util.stream.Stream;
 import org.pgwatchdog.core.model.NodeId;
-import org.pgwatchdog.core.model.NodeSnapshot;
-import org.pgwatchdog.daemon.control.ControlAnswer;
-import org.pgwatchdog.daemon.control.ControlRequest;
-import org.pgwatchdog.daemon.failover.ManagedReplication;
-import org.pgwatchdog.daemon.failover.OrderJson;
-import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.replication.ConfigurationChange;
 import org.pgwatchdog.replication.ConfigurationChange.Effect;
 import org.pgwatchdog.replication.ConfigurationChange.Outcome;
+import org.pgwatchdog.replication.configuration.ServerResult;
+import org.pgwatchdog.replication.configuration.StoredChange;
 
-/// Directs one run of `pgwatchdog database set`, `reset` or `apply-rules`. No server is changed unless all servers that can be
-/// reached accept the change. They are then changed one at a time, and the first failure ends the run. It keeps no state, so
-/// an interrupted command is completed by repeating it.
+/// Directs one run of `pgwatchdog database set`, `reset` or `apply-rules`. One thread.
 ///
-/// @param cluster the nodes at the start of the run
-public record ConfigurationRollout(
-        WatchdogSettings settings,
-        ClusterSnapshot cluster,
-        ManagedReplication replication,
-        ConfigurationRequests requests,
-        NoticeLog notices) {
+/// No server is changed unless all servers that can be reached accept the change. Some errors show only when the files are
+/// loaded, so the first server decides: if it fails, nothing is stored. Otherwise the change applies to the whole cluster.
+final class ConfigurationRollout {
+    private final Topology cluster;
+    private final ConfigurationRequests requests;
+    private final ConfigurationStore store;
+    private final StoreExchange exchange;
+    private final ChangeWarnings consequences;
+    private final Map<Integer, ServerResult> results = new TreeMap<>();
 
-    /// Blocks, with a limit for each node. The data of a successful answer are a [ConfigurationResult].
-    public ControlAnswer run(ControlRequest.Configure request) {
-        ConfigurationChange change;
-        try {
-            requirePermitted(request.key());
-            change =
-                    request.change().kind() == ConfigurationChange.Kind.RULES
-                            ? ownRules()
-                            : request.change();
-        } catch (IOException refused) {
-            return ControlAnswer.failed("nothing was changed: " + refused.getMessage());
+    /// The cluster at the start of the run.
+    ///
+    /// @param reachable the other nodes that run pgwatchdog
+    /// @param hosts the nodes on the host of each backend
+    record Topology(
+            NodeId local, List<NodeId> reachable, Map<Integer, Set<NodeId>> hosts, int primary) {
+        boolean reaches(NodeId node) {
+            return node.equals(local) || reachable.contains(node);
         }
-        List<NodeId> nodes = inOrder(change);
-        Map<Integer, Outcome> outcomes = new TreeMap<>();
-        backends()
-                .forEach(id ->
-                        outcomes.put(
-                                id, Outcome.skipped(id, "no pgwatchdog manages it on its host")));
-        on(nodes, change, false).forEach(one -> outcomes.put(one.backend(), one));
-        if (request.apply()) {
-            apply(change, nodes, outcomes);
+
+        List<Integer> backendsOf(NodeId node) {
+            return hosts.entrySet().stream()
+                    .filter(host -> host.getValue().contains(node))
+                    .map(Map.Entry::getKey)
+                    .toList();
         }
-        var result = new ConfigurationResult(List.copyOf(outcomes.values()));
-        if (request.apply() && !result.with(Effect.CHANGED).isEmpty()) {
-            notices.tell(
-                    "REPLICATION",
-                    NoticeLevel.INFO,
-                    "an operator has changed "
-                            + change
-                            + " on backends "
-                            + result.with(Effect.CHANGED));
+
+        /// The nodes with a backend, that of the primary last.
+        List<NodeId> nodes() {
+            return hosts.values().stream()
+                    .flatMap(Set::stream)
+                    .distinct()
+                    .sorted(
+                            Comparator.comparing(
+                                            (NodeId node) -> backendsOf(node).contains(primary))
+                                    .thenComparingInt(NodeId::value))
+                    .toList();
         }
-        return ControlAnswer.of(JsonParser.parseString(OrderJson.text(result)));
     }
 
-    private void apply(
-            ConfigurationChange change, List<NodeId> nodes, Map<Integer, Outcome> outcomes) {
+    ConfigurationRollout(
+            Topology cluster,
+            ConfigurationRequests requests,
+            ConfigurationStore store,
+            StoreExchange exchange,
+            ChangeWarnings consequences) {
+        this.cluster = cluster;
+        this.requests = requests;
+        this.store = store;
+        this.exchange = exchange;
+        this.consequences = consequences;
+    }
+
+    /// Blocks, with a limit for each node.
+    ///
+    /// @throws IOException if the change is too large to be stored
+    ConfigurationResult run(ConfigurationChange change, boolean apply) throws IOException {
+        var _ = exchange.mergeWith(cluster.reachable());
+        check(change);
+        StoredChange stored =
+                store.next(
+                        change,
+                        cluster.nodes().stream().flatMap(this::resultsOf).toList(),
+                        exchange.witnessedVersion());
+        store.requireSpaceFor(stored);
+        if (!apply || !applyInOrder(stored)) {
+            return result(isRefused() ? List.of() : warnings(change), false, List.of());
+        }
+        List<String> warnings = new ArrayList<>(warnings(change));
+        List<NodeId> holders = exchange.mergeWith(cluster.reachable());
+        if (!store.changes().changes().contains(stored)) {
+            warnings.add("a later command has changed " + change + " again");
+        }
+        if (!exchange.completeMajority(holders)) {
+            warnings.add(
+                    "the change is not stored on a majority yet, because too many nodes are down, cannot write, or run an earlier release");
+            return result(warnings, false, List.of());
+        }
+        List<Integer> deferred =
+                cluster.nodes().stream()
+                        .filter(node ->
+                                holders.contains(node) || !cluster.reachable().contains(node))
+                        .flatMap(this::resultsOf)
+                        .map(ServerResult::outcome)
+                        .filter(one ->
+                                one.effect() == Effect.SKIPPED
+                                        && !one.equals(unmanaged(one.backend())))
+                        .map(Outcome::backend)
+                        .distinct()
+                        .sorted()
+                        .toList();
+        return result(warnings, true, deferred);
+    }
+
+    private static Outcome unmanaged(int backend) {
+        return Outcome.skipped(backend, "no pgwatchdog manages it on its host");
+    }
+
+    private void check(ConfigurationChange change) {
+        cluster.hosts().keySet().forEach(id -> put(ServerResult.of(unmanaged(id))));
+        cluster.nodes().stream()
+                .filter(node -> !cluster.reaches(node))
+                .flatMap(node -> skipped(node, "pgwatchdog on its host cannot be reached").stream())
+                .map(ServerResult::of)
+                .forEach(this::put);
+        requests.check(
+                        cluster.nodes().stream().filter(cluster::reaches).toList(),
+                        change,
+                        this::skipped)
+                .forEach(this::put);
+        // An unknown name can be reset if it is in any file or in the store.
+        List<ServerResult> accepted =
+                results.values().stream().filter(ServerResult::isAccepted).toList();
+        if (accepted.stream().allMatch(one -> one.parameter().unknown())
+                && store.changes().replacedBy(change).isEmpty()) {
+            accepted.forEach(one ->
+                    put(
+                            ServerResult.of(
+                                    Outcome.refused(
+                                            one.outcome().backend(),
+                                            "unrecognized configuration parameter \""
+                                                    + change
+                                                    + "\""))));
+        }
+    }
+
+    /// Returns whether any server has accepted the change. Running servers come first, because they can check more. The host
+    /// that supplies the rules comes last, because it has no previous version to return to.
+    private boolean applyInOrder(StoredChange stored) {
+        List<NodeId> nodes =
+                cluster.nodes().stream()
+                        .filter(node ->
+                                cluster.reaches(node)
+                                        && resultsOf(node).anyMatch(ServerResult::isAccepted))
+                        .sorted(
+                                Comparator.comparing(node ->
+                                        stored.isOfRules()
+                                                ? node.equals(cluster.local())
+                                                : resultsOf(node).allMatch(ServerResult::offline)))
+                        .toList();
+        boolean accepted = false;
         for (NodeId node : nodes) {
-            List<Outcome> planned =
-                    backendsOf(node).stream().map(outcomes::get).filter(Objects::nonNull).toList();
-            if (outcomes.values().stream().anyMatch(one -> one.effect() == Effect.REFUSED)) {
-                planned.stream()
+            if (!accepted && isRefused()) {
+                resultsOf(node)
+                        .map(ServerResult::outcome)
                         .filter(one -> one.effect() == Effect.CHANGED)
                         .forEach(one ->
-                                outcomes.put(
-                                        one.backend(),
-                                        Outcome.skipped(
-                                                one.backend(),
-                                                "another server has refused the change")));
-            } else if (planned.stream().anyMatch(one -> one.effect() != Effect.SKIPPED)) {
-                on(List.of(node), change, true).forEach(one -> outcomes.put(one.backend(), one));
+                                put(
+                                        ServerResult.of(
+                                                Outcome.skipped(
+                                                        one.backend(),
+                                                        "another server has refused the change"))));
+                continue;
+            }
+            for (ServerResult result : requests.apply(node, stored, this::skipped)) {
+                accepted |= result.isAccepted();
+                // A node may have taken the change from another one since it was checked.
+                results.merge(
+                        result.outcome().backend(),
+                        result,
+                        (planned, now) ->
+                                planned.isAccepted() && now.outcome().effect() == Effect.UNCHANGED
+                                        ? planned
+                                        : now);
+            }
+            if (accepted) {
+                boolean _ = store.merge(List.of(stored));
             }
         }
+        return accepted;
     }
 
-    /// The control socket may be open to a group whose members must not make PostgreSQL run commands.
-    private void requirePermitted(String key) throws IOException {
-        if (settings.auth().key().isEmpty()) {
-            throw new IOException("this command needs a cluster with a key (wd_authkey)");
-        }
-        if (!settings.auth().authentication().isKey(key)) {
-            throw new IOException(
-                    "the configuration does not contain the key that the local daemon uses");
-        }
-    }
-
-    private ConfigurationChange ownRules() throws IOException {
-        if (replication.configurators().size() != 1) {
-            throw new IOException(
-                    "this command must run on a host with exactly one PostgreSQL server");
-        }
-        try {
-            return replication.configurators().getFirst().ownRules();
-        } catch (IOException e) {
-            throw new IOException(
-                    e.getMessage()
-                            + ". Correct the file on this host now, because the next reload or start of PostgreSQL reads it",
-                    e);
-        }
-    }
-
-    /// The primary comes after the standbys. The host that supplies the rules comes last, because it has no previous version
-    /// to return to.
-    private List<NodeId> inOrder(ConfigurationChange change) {
-        Set<NodeId> besidePrimary = replication.nodesBeside(replication.view().primary());
-        boolean rules = change.kind() == ConfigurationChange.Kind.RULES;
-        return cluster.nodes().stream()
-                .map(NodeSnapshot::id)
-                .filter(node -> !backendsOf(node).isEmpty())
-                .sorted(
-                        Comparator.comparing((NodeId node) -> rules && node.equals(cluster.local()))
-                                .thenComparing(besidePrimary::contains))
+    private List<String> warnings(ConfigurationChange change) {
+        return results.values().stream()
+                .map(ServerResult::parameter)
+                .flatMap(one ->
+                        Stream.concat(
+                                consequences.about(change.name(), one.value()).stream(),
+                                one.warnings().stream()))
+                .distinct()
                 .toList();
     }
 
-    private List<Outcome> on(List<NodeId> nodes, ConfigurationChange change, boolean apply) {
-        List<Outcome> outcomes = new ArrayList<>();
-        List<NodeId> reachable = new ArrayList<>();
-        for (NodeId node : nodes) {
-            NodeSnapshot peer = cluster.node(node.value()).orElseThrow();
-            if (node.equals(cluster.local())
-                    || (peer.reachable() && peer.kind() == NodeSnapshot.Kind.PGWATCHDOG)) {
-                reachable.add(node);
-            } else {
-                outcomes.addAll(skipped(node, "pgwatchdog on its host cannot be reached"));
-            }
-        }
-        outcomes.addAll(requests.run(reachable, change, apply, this::skipped));
-        return outcomes;
+    private ConfigurationResult result(
+            List<String> warnings, boolean stored, List<Integer> deferred) {
+        return new ConfigurationResult(
+                results.values().stream().map(ServerResult::outcome).toList(),
+                warnings,
+                stored,
+                deferred,
+                results.values().stream()
+                        .filter(ServerResult::offline)
+                        .map(one -> one.outcome().backend())
+                        .toList());
+    }
+
+    private boolean isRefused() {
+        return results.values().stream().anyMatch(one -> one.outcome().effect() == Effect.REFUSED);
+    }
+
+    private void put(ServerResult result) {
+        results.put(result.outcome().backend(), result);
+    }
+
+    private Stream<ServerResult> resultsOf(NodeId node) {
+        return cluster.backendsOf(node).stream().map(results::get).filter(Objects::nonNull);
     }
 
     private List<Outcome> skipped(NodeId node, String reason) {
-        return backendsOf(node).stream().map(id -> Outcome.skipped(id, reason)).toList();
-    }
-
-    private List<Integer> backends() {
-        return settings.bridge().backends().stream()
-                .filter(BridgeSettings.Backend::isUsed)
-                .map(BridgeSettings.Backend::id)
-                .toList();
-    }
-
-    private List<Integer> backendsOf(NodeId node) {
-        return backends().stream()
-                .filter(id -> replication.nodesBeside(id).contains(node))
-                .toList();
+        return cluster.backendsOf(node).stream().map(id -> Outcome.skipped(id, reason)).toList();
     }
 }

@@ -74,10 +74,7 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
         this.password = new RolePassword(settings, plan, servers, cluster);
         this.local = Set.copyOf(servers.keySet());
         var logins = new ClusterLogins(plan, DerivedLogins.checkUsers(settings.bridge()));
-        this.configurators =
-                servers.entrySet().stream()
-                        .map(one -> new ServerConfigurator(one.getKey(), one.getValue(), logins))
-                        .toList();
+        this.configurators = replication.configurators(logins);
     }
 
     /// The objects that change the configuration of this host's servers.
@@ -129,6 +126,11 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
     /// Bases the prediction and the choice of a successor on this evidence.
     public void useEvidence(EvidenceSource source) {
         cluster.useEvidence(source);
+    }
+
+    /// Sets a step that runs before a server of this host is promoted. It may block for a short time.
+    public void beforePromotion(Runnable step) {
+        cluster.setBeforePromotion(step);
     }
 
     /// Creates the readiness checks for the servers of this host.

@@ -77,6 +77,7 @@ final class NodeCluster implements Cluster, Nodes {
 
     private final AtomicBoolean recordApplies = new AtomicBoolean();
     private volatile Optional<EvidenceSource> evidence = Optional.empty();
+    private volatile Runnable beforePromotion = () -> {};
 
     private record Beside(Set<NodeId> nodes, long at) {}
 
@@ -177,6 +178,15 @@ final class NodeCluster implements Cluster, Nodes {
     public Optional<String> failoverObstacle(int primary, boolean hostLost) {
         Set<NodeId> lost = hostLost ? nodesBeside(primary) : Set.of();
         return snapshot().flatMap(now -> obstacles.find(now, primary, lost));
+    }
+
+    void setBeforePromotion(Runnable step) {
+        beforePromotion = step;
+    }
+
+    @Override
+    public void beforePromotion() {
+        beforePromotion.run();
     }
 
     void useEvidence(EvidenceSource source) {

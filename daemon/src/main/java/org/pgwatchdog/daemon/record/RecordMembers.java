@@ -90,6 +90,11 @@ public final class RecordMembers implements AutoCloseable {
         return file.copy();
     }
 
+    /// The witness store, if it is a member.
+    public Optional<WitnessStore> witness() {
+        return witness;
+    }
+
     /// All members.
     ///
     /// @param mayAsk whether a node understands requests; a built-in watchdog must not get any

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.bridge.conf.WitnessSettings;
@@ -16,7 +17,7 @@ import org.pgwatchdog.replication.rules.RecordCopy;
 public final class WitnessStore implements AutoCloseable {
     private static final String RECORD = "record";
 
-    /// Names the format of the cluster record's copy.
+    /// Names the format of the cluster record's copy, and of the configuration's version.
     private static final String COPY_PREFIX = "pgwatchdog-1.";
 
     private static final int EXCHANGE_ATTEMPTS = 3;
@@ -115,6 +116,28 @@ public final class WitnessStore implements AutoCloseable {
                 .flatMap(RecordCopy::parse)
                 .orElseThrow(() ->
                         new IOException(name + " was not written by this release of pgwatchdog"));
+    }
+
+    /// Raises the version of PostgreSQL's stored configuration to at least this one, and returns the result.
+    public long raiseConfigurationVersion(long version) throws IOException {
+        String name = "configuration-" + text.cluster();
+        for (int attempt = 0; attempt < EXCHANGE_ATTEMPTS; attempt++) {
+            Optional<Registers.Value> found = tried().read(name);
+            String line = found.map(Registers.Value::text).orElse(COPY_PREFIX + 0);
+            if (!line.matches(Pattern.quote(COPY_PREFIX) + "[0-9]{1,18}")) {
+                throw new IOException(name + " was not written by this release of pgwatchdog");
+            }
+            long stored = Long.parseLong(line.substring(COPY_PREFIX.length()));
+            if (stored >= version
+                    || tried().replace(
+                                    name,
+                                    found.map(Registers.Value::version),
+                                    COPY_PREFIX + version)
+                            .isPresent()) {
+                return Math.max(stored, version);
+            }
+        }
+        throw new IOException(name + " is being changed by the other node");
     }
 
     /// Why a call has failed, for people. The message of some exceptions is only the name of a file.

@@ -3,15 +3,21 @@ package org.pgwatchdog.daemon.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.pgwatchdog.daemon.peer.ScriptedChannel.PEER;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.peer.ScriptedChannel;
 import org.pgwatchdog.daemon.peer.ScriptedChannel.Sent;
 import org.pgwatchdog.replication.ConfigurationChange;
 import org.pgwatchdog.replication.ConfigurationChange.Outcome;
+import org.pgwatchdog.replication.configuration.ServerResult;
+import org.pgwatchdog.replication.configuration.StoredChange;
 
 /// Nodes of earlier releases depend on the texts in this test.
 final class ConfigurationRequestsTest {
@@ -23,14 +29,22 @@ final class ConfigurationRequestsTest {
             """;
 
     private final ScriptedChannel channel = new ScriptedChannel();
-    private final ConfigurationRequests requests =
-            new ConfigurationRequests(channel.connect(), List.of());
+    private final ConfigurationRequests requests;
+
+    ConfigurationRequestsTest(@TempDir Path directory) {
+        var store = new ConfigurationStore(directory.resolve("store"), ScriptedChannel.LOCAL);
+        requests =
+                new ConfigurationRequests(
+                        channel.connect(), new ConfigurationKeeper(store, List.of(), () -> false));
+    }
 
     @ParameterizedTest
     @CsvSource({"check, false", "apply, true"})
     void changeCanBeFetchedOnlyDuringItsRequest(String step, boolean apply) {
         channel.replyWith(request -> {
-            assertThat(channel.receive(request.replace(step, "fetch"))).isEqualTo(CHANGE_TEXT);
+            String stamp = ",\"stamp\":{\"version\":7,\"systemId\":\"42\",\"replaced\":[]}}";
+            assertThat(channel.receive(request.replace(step, "fetch")))
+                    .isEqualTo(apply ? CHANGE_TEXT.replace("}", stamp) : CHANGE_TEXT);
             return """
             configuration {"outcomes":[{"backend":1,"effect":"REFUSED","details":["no"],"needsRestart":false}]}\
             """;
@@ -72,7 +86,13 @@ final class ConfigurationRequestsTest {
     }
 
     private List<Outcome> run(boolean apply) {
-        return requests.run(
-                List.of(PEER), CHANGE, apply, (_, reason) -> List.of(Outcome.skipped(1, reason)));
+        BiFunction<NodeId, String, List<Outcome>> skipped =
+                (_, reason) -> List.of(Outcome.skipped(1, reason));
+        List<ServerResult> results =
+                apply
+                        ? requests.apply(
+                                PEER, new StoredChange(7, "42", List.of(), CHANGE), skipped)
+                        : requests.check(List.of(PEER), CHANGE, skipped);
+        return results.stream().map(ServerResult::outcome).toList();
     }
 }

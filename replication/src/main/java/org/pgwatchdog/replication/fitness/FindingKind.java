@@ -81,6 +81,10 @@ public enum FindingKind {
     HOST_DIFFERS(FIT, LESS_SUITABLE, FIT, PROMOTE, WARNS, Code.HOST_DIFFERS),
     /// A parameter of PostgreSQL differs from that of the primary.
     SETTINGS_DIFFER(FIT, LESS_SUITABLE, FIT, PROMOTE, WARNS, Code.SETTINGS_DIFFER),
+    /// The server lacks a change that `database set`, `reset` or `apply-rules` has made.
+    CONFIGURATION_MISSED(FIT, UNFIT, FIT, PROMOTE, FAILS, Code.CONFIGURATION_MISSED),
+    /// Such a change was edited later. The comparison with the primary shows whether that matters.
+    CONFIGURATION_EDITED(FIT, FIT, FIT, PROMOTE, WARNS, Code.CONFIGURATION_EDITED),
     /// The server refuses clients that the primary accepts.
     SERVER_REFUSES_CLIENTS(FIT, UNFIT, FIT, ADMIT, FAILS, Code.LOGIN_REFUSED),
     /// Pgpool-II would reject the certificate of the server.

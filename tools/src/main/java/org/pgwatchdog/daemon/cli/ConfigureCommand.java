@@ -1,13 +1,17 @@
 package org.pgwatchdog.daemon.cli;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.daemon.configuration.ConfigurationResult;
 import org.pgwatchdog.daemon.control.ControlAnswer;
+import org.pgwatchdog.daemon.control.ControlLimits;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.failover.OrderJson;
 import org.pgwatchdog.daemon.json.JsonOut;
@@ -23,9 +27,9 @@ import picocli.CommandLine.Parameters;
 /// What `pgwatchdog database set`, `reset` and `apply-rules` share: show the differences, then change all servers.
 abstract class ConfigureCommand extends DaemonCommand {
     private static final String PROCEDURE =
-            "It shows the differences, has every server validate the change, and reloads the standbys and then the"
-                    + " primary. If a server is down, the others are changed and the exit code is 1; repeat the"
-                    + " command when it is back (docs/postgresql-configuration.md).";
+            "It shows the differences, has every server validate the change, and reloads the servers. It also"
+                    + " repairs stopped servers. If a host is down, the exit code is 1, and that host applies the"
+                    + " stored change when it returns (docs/postgresql-configuration.md).";
 
     @Option(
             names = "--dry-run",
@@ -36,7 +40,7 @@ abstract class ConfigureCommand extends DaemonCommand {
     private boolean json;
 
     /// @throws IllegalArgumentException if the arguments are invalid
-    abstract ConfigurationChange change();
+    abstract ConfigurationChange change() throws IOException;
 
     /// `pgwatchdog database set`.
     @Command(
@@ -52,13 +56,37 @@ abstract class ConfigureCommand extends DaemonCommand {
 
         @Parameters(
                 index = "1",
+                arity = "0..1",
                 paramLabel = "VALUE",
                 description = "Its value as in postgresql.conf, without the quotes.")
-        private String value = "";
+        private @Nullable String value;
+
+        @Option(
+                names = "--stdin",
+                description =
+                        "Read the value from standard input, so that other users cannot see a password.")
+        private boolean stdin;
 
         @Override
-        ConfigurationChange change() {
-            return ConfigurationChange.of(Kind.SET, name, value);
+        ConfigurationChange change() throws IOException {
+            if (stdin == (value != null)) {
+                throw new IllegalArgumentException("specify either VALUE or --stdin");
+            }
+            return ConfigurationChange.of(Kind.SET, name, value == null ? read(System.in) : value);
+        }
+
+        /// Ignores a byte order mark and line ends. Empty input is usually the result of a failed command in a pipe.
+        static String read(InputStream in) throws IOException {
+            String text =
+                    new String(
+                                    in.readNBytes(ControlLimits.REQUEST_LENGTH_MAX),
+                                    StandardCharsets.UTF_8)
+                            .replaceAll("^\uFEFF|[\r\n]+\\z", "");
+            if (text.isEmpty() || text.contains("\uFFFD")) {
+                throw new IllegalArgumentException(
+                        "standard input must contain the value, in UTF-8");
+            }
+            return text;
         }
     }
 
@@ -123,6 +151,9 @@ abstract class ConfigureCommand extends DaemonCommand {
                     print(toJson(result, applies).toString()),
                     result.isComplete() ? 0 : Commands.FAILED);
         }
+        for (String warning : result.warnings()) {
+            int _ = print("warning: " + Terminal.harmless(warning));
+        }
         String summary = summary(change, result, applies);
         return print(
                 result.isComplete() ? ControlAnswer.done(summary) : ControlAnswer.failed(summary));
@@ -164,7 +195,8 @@ abstract class ConfigureCommand extends DaemonCommand {
         parts.add(
                 changed.isEmpty()
                         ? (dryRun ? "dry run: " : "") + "nothing was changed"
-                        : "changed and reloaded " + named(changed));
+                        : (result.offline().isEmpty() ? "changed and reloaded " : "changed ")
+                                + named(changed));
         if (!result.with(Effect.REFUSED).isEmpty()) {
             parts.add("the change was refused on " + named(result.with(Effect.REFUSED)));
             if (change.kind() == Kind.RULES) {
@@ -173,14 +205,31 @@ abstract class ConfigureCommand extends DaemonCommand {
             }
             return String.join("; ", parts);
         }
-        if (!result.with(Effect.SKIPPED).isEmpty()) {
-            parts.add("repeat this command later for " + named(result.with(Effect.SKIPPED)));
+        if (!result.deferred().isEmpty()) {
+            parts.add(
+                    "the change is stored, and will be applied automatically to "
+                            + named(result.deferred()));
+        }
+        List<Integer> left =
+                result.with(Effect.SKIPPED).stream()
+                        .filter(id -> !result.deferred().contains(id))
+                        .toList();
+        if (!left.isEmpty()) {
+            parts.add(
+                    (applied ? "repeat this command later for " : "could not check ")
+                            + named(left));
+        }
+        if (!result.offline().isEmpty()) {
+            parts.add(
+                    "PostgreSQL was not available on "
+                            + named(result.offline())
+                            + " (to start a server, run: pgwatchdog database follow N)");
         }
         if (result.needsRestart()) {
             parts.add("the value takes effect only after: pgwatchdog database restart");
-        } else if (change.kind() != Kind.RULES) {
+        } else if (change.kind() != Kind.RULES && result.offline().isEmpty()) {
             parts.add("no restart is needed");
-        } else if (!changed.isEmpty()) {
+        } else if (change.kind() == Kind.RULES && !changed.isEmpty()) {
             parts.add(
                     "pool_hba.conf, which applies to the clients of Pgpool-II, is unchanged (see setup --update-access)");
         }
@@ -208,6 +257,8 @@ abstract class ConfigureCommand extends DaemonCommand {
                                 && (applied || result.with(Effect.REFUSED).isEmpty()))
                 .put("applied", applied)
                 .put("restartRequired", result.needsRestart())
+                .put("stored", result.stored())
+                .put("warnings", result.warnings())
                 .put("backends", backends);
     }
 }

@@ -1,0 +1,249 @@
+package org.pgwatchdog.daemon.configuration;
+
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.pgwatchdog.bridge.conf.BridgeSettings;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.time.PeriodicWatch;
+import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.core.effect.NoticeLevel;
+import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.core.model.NodeSnapshot;
+import org.pgwatchdog.daemon.control.ControlAnswer;
+import org.pgwatchdog.daemon.control.ControlRequest;
+import org.pgwatchdog.daemon.failover.ManagedReplication;
+import org.pgwatchdog.daemon.failover.OrderJson;
+import org.pgwatchdog.daemon.loop.CoreAnswers;
+import org.pgwatchdog.daemon.peer.PeerRequests;
+import org.pgwatchdog.daemon.status.NoticeLog;
+import org.pgwatchdog.daemon.witness.WitnessStore;
+import org.pgwatchdog.replication.ConfigurationChange;
+import org.pgwatchdog.replication.ConfigurationChange.Effect;
+import org.pgwatchdog.replication.ConfigurationChange.Kind;
+import org.pgwatchdog.replication.configuration.Deviation;
+import org.pgwatchdog.replication.configuration.ServerReconciler;
+import org.pgwatchdog.replication.fitness.FindingKind;
+import org.pgwatchdog.replication.rules.HostFinding;
+
+/// This node's part in keeping one configuration on all PostgreSQL servers. A node without `manage_replication`, such as a
+/// witness, only stores the changes. Thread-safe.
+public final class ClusterConfiguration implements AutoCloseable {
+    private static final Duration WATCH = Duration.ofSeconds(1);
+
+    /// How long a promotion waits for missed changes. They are applied afterwards if they take longer.
+    private static final Duration BEFORE_PROMOTION = Duration.ofSeconds(2);
+
+    /// Further differences are reported when these have been removed.
+    private static final int FINDINGS_MAX = 8;
+
+    private final Supplier<WatchdogSettings> settings;
+    private final Supplier<CompletableFuture<ClusterSnapshot>> snapshot;
+    private final Optional<ManagedReplication> replication;
+    private final NoticeLog notices;
+    private final ConfigurationStore store;
+    private final StoreExchange exchange;
+    private final ConfigurationKeeper keeper;
+    private final ConfigurationRequests requests;
+    private final PeriodicWatch watch = new PeriodicWatch("configuration", this::keepUp, WATCH);
+
+    /// Reads this node's copy, and registers the handlers.
+    public ClusterConfiguration(
+            Supplier<WatchdogSettings> settings,
+            Supplier<CompletableFuture<ClusterSnapshot>> snapshot,
+            Optional<ManagedReplication> replication,
+            PeerRequests peers,
+            Optional<WitnessStore> witness,
+            NoticeLog notices) {
+        this.settings = settings;
+        this.snapshot = snapshot;
+        this.replication = replication;
+        this.notices = notices;
+        var cluster = settings.get().cluster();
+        String name = "pgwatchdog-" + cluster.localAddress().wdPort() + ".configuration";
+        this.store =
+                new ConfigurationStore(
+                        settings.get().control().stateDirectory().resolve(name), cluster.localId());
+        this.exchange = new StoreExchange(store, peers, cluster.remotes().size() + 1, witness);
+        List<ServerReconciler> servers =
+                replication.stream()
+                        .flatMap(managed -> managed.configurators().stream())
+                        .map(server -> new ServerReconciler(server, this::tell))
+                        .toList();
+        this.keeper =
+                new ConfigurationKeeper(
+                        store, servers, () -> replication.orElseThrow().maintenance().isOn());
+        this.requests = new ConfigurationRequests(peers, keeper);
+    }
+
+    private void tell(String text) {
+        notices.tell("REPLICATION", NoticeLevel.INFO, text);
+    }
+
+    /// Returns at once.
+    public void start() {
+        watch.runIf(replication.isPresent());
+    }
+
+    private void keepUp() {
+        exchange.keepUp(reachable());
+        keeper.keepUp();
+    }
+
+    private List<NodeId> reachable() {
+        return CoreAnswers.await(snapshot.get())
+                .map(ClusterConfiguration::reachableIn)
+                .orElse(List.of());
+    }
+
+    private static List<NodeId> reachableIn(ClusterSnapshot cluster) {
+        return cluster.nodes().stream()
+                .filter(peer -> peer.reachable() && peer.kind() == NodeSnapshot.Kind.PGWATCHDOG)
+                .map(NodeSnapshot::id)
+                .filter(id -> !id.equals(cluster.local()))
+                .toList();
+    }
+
+    /// After a power failure, a promotion can come before the first periodic check.
+    public void beforePromotion() {
+        List<NodeId> unasked = exchange.notAsked(reachable());
+        if (!unasked.isEmpty() || keeper.isBehind()) {
+            var _ =
+                    Task.start(
+                                    "configuration-promotion",
+                                    () -> {
+                                        var _ = exchange.mergeWith(unasked);
+                                        keeper.keepUp();
+                                        return true;
+                                    })
+                            .await(BEFORE_PROMOTION);
+        }
+    }
+
+    /// How the servers of this host differ from the stored changes. Returns at once.
+    public List<HostFinding> findings() {
+        if (exchange.witnessedVersion() > store.changes().highestVersion()) {
+            return replication.stream()
+                    .flatMap(managed -> managed.configurators().stream())
+                    .map(server ->
+                            FindingKind.CONFIGURATION_MISSED.onBackend(
+                                    server.backend(),
+                                    "backend "
+                                            + server.backend()
+                                            + " lacks a change of the configuration that only the other node has",
+                                    "start that node, or repeat the database set, reset or apply-rules"))
+                    .toList();
+        }
+        return keeper.deviations().stream()
+                .sorted(Comparator.comparing(Deviation::cause))
+                .limit(FINDINGS_MAX)
+                .map(Deviation::finding)
+                .toList();
+    }
+
+    /// Carries out an operator's command. Blocks, with a limit for each node. The data of a successful answer are a
+    /// [ConfigurationResult].
+    public ControlAnswer run(ControlRequest.Configure request) {
+        if (replication.isEmpty()) {
+            return ControlAnswer.failed("this command needs manage_replication = on");
+        }
+        Optional<ClusterSnapshot> cluster = CoreAnswers.await(snapshot.get());
+        if (cluster.isEmpty()) {
+            return ControlAnswer.failed("the node is stopping or overloaded");
+        }
+        try {
+            requirePermitted(request.key());
+            ConfigurationChange change =
+                    request.change().kind() == Kind.RULES
+                            ? ownRules(replication.get())
+                            : request.change();
+            var warnings =
+                    new ChangeWarnings(
+                            settings.get()
+                                    .cluster()
+                                    .poolConfig()
+                                    .setting("num_init_children")
+                                    .orElse(0));
+            ConfigurationResult result =
+                    new ConfigurationRollout(
+                                    topology(cluster.get(), replication.get()),
+                                    requests,
+                                    store,
+                                    exchange,
+                                    warnings)
+                            .run(change, request.apply());
+            if (request.apply() && !result.with(Effect.CHANGED).isEmpty()) {
+                tell(
+                        "an operator has changed "
+                                + change
+                                + " on backends "
+                                + result.with(Effect.CHANGED));
+            }
+            return ControlAnswer.of(JsonParser.parseString(OrderJson.text(result)));
+        } catch (IOException refused) {
+            return ControlAnswer.failed("nothing was changed: " + refused.getMessage());
+        }
+    }
+
+    private ConfigurationRollout.Topology topology(
+            ClusterSnapshot cluster, ManagedReplication managed) {
+        Map<Integer, Set<NodeId>> hosts = new TreeMap<>();
+        settings.get().bridge().backends().stream()
+                .filter(BridgeSettings.Backend::isUsed)
+                .forEach(backend ->
+                        hosts.put(
+                                backend.id(),
+                                withoutBuiltIn(managed.nodesBeside(backend.id()), cluster)));
+        return new ConfigurationRollout.Topology(
+                cluster.local(), reachableIn(cluster), hosts, managed.view().primary());
+    }
+
+    private static Set<NodeId> withoutBuiltIn(Set<NodeId> nodes, ClusterSnapshot cluster) {
+        return cluster.nodes().stream()
+                .filter(one -> one.kind() != NodeSnapshot.Kind.NATIVE)
+                .map(NodeSnapshot::id)
+                .filter(nodes::contains)
+                .collect(Collectors.toSet());
+    }
+
+    /// The control socket may be open to a group whose members must not make PostgreSQL run commands.
+    private void requirePermitted(String key) throws IOException {
+        if (settings.get().auth().key().isEmpty()) {
+            throw new IOException("this command needs a cluster with a key (wd_authkey)");
+        }
+        if (!settings.get().auth().authentication().isKey(key)) {
+            throw new IOException(
+                    "the configuration does not contain the key that the local daemon uses");
+        }
+    }
+
+    private static ConfigurationChange ownRules(ManagedReplication replication) throws IOException {
+        if (replication.configurators().size() != 1) {
+            throw new IOException(
+                    "this command must run on a host with exactly one PostgreSQL server");
+        }
+        try {
+            return replication.configurators().getFirst().ownRules();
+        } catch (IOException e) {
+            throw new IOException(
+                    e.getMessage()
+                            + ". Correct the file on this host now, because the next reload or start of PostgreSQL reads it",
+                    e);
+        }
+    }
+
+    @Override
+    public void close() {
+        watch.close();
+    }
+}
