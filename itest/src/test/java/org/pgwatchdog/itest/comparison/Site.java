@@ -36,6 +36,15 @@ final class Site implements AutoCloseable {
     /// The limit for each command, and for the recovery of the cluster.
     static final Duration PATIENCE = Duration.ofMinutes(4);
 
+    /// Puts the databases directly on ext4. The root is an overlay, which ignores `sync_file_range`, and so `checkpoint_flush_after`.
+    private static final String MOUNT_DATA =
+            """
+            cp -a /var/lib/postgresql /run/disk
+            echo '/run/disk/postgresql /var/lib/postgresql none bind' >>/etc/fstab
+            mount /var/lib/postgresql
+            sync -f /run/disk
+            """;
+
     private final Product product;
     private final Path root;
     private final boolean hasVolumes;
@@ -66,6 +75,9 @@ final class Site implements AutoCloseable {
                     shell(
                             host,
                             "echo " + name(host) + " >/etc/hostname; hostname -F /etc/hostname");
+                    if (hasVolumes) {
+                        shell(host, MOUNT_DATA);
+                    }
                     product.install(this, host);
                 });
         int primary = awaitHealth();
