@@ -26,6 +26,21 @@ record CrashFailover(
     /// A standby that needs at most this long for its remaining WAL is ready.
     private static final Duration REPLAY_MAX = Duration.ofSeconds(1);
 
+    /// A rate that crash recovery hardly reaches, even if all pages are cached.
+    private static final long BEST_BYTES_PER_MILLISECOND = 500_000;
+
+    /// A server can briefly appear to recover while its postmaster replaces the WAL writer.
+    private static final Duration OBSERVATION_MIN = Duration.ofMillis(400);
+
+    /// Whether the recovery has exceeded the timeout, or has too much WAL to finish within it.
+    ///
+    /// @param walBytes how much WAL it must replay at least
+    static boolean exceeds(Duration timeout, Duration elapsed, long walBytes) {
+        return elapsed.compareTo(timeout) >= 0
+                || (elapsed.compareTo(OBSERVATION_MIN) >= 0
+                        && walBytes / BEST_BYTES_PER_MILLISECOND > timeout.toMillis());
+    }
+
     /// Why the recovery should continue after this time; empty if the primary should be replaced.
     Optional<String> objection(Duration elapsed) {
         if (!forecast.isReady()) {

@@ -76,7 +76,8 @@ final class CrashRecoveryWatch implements AutoCloseable {
             }
             database.lastAnswer().invalidate();
             boolean repeated = databases.repeatedFailovers().noteCrash();
-            if (elapsed.get().compareTo(timeout.get()) >= 0 && decision.spent()) {
+            if (decision.spent()
+                    && CrashFailover.exceeds(timeout.get(), elapsed.get(), walSinceCheckpoint())) {
                 decision = new TimeLimit(DECISION_INTERVAL);
                 decide(elapsed.get(), repeated);
             }
@@ -86,6 +87,14 @@ final class CrashRecoveryWatch implements AutoCloseable {
         } catch (StepFailure e) {
             logObjection(e.trouble().cause());
         }
+    }
+
+    /// A lower bound, because the last answer can be a few seconds old.
+    private long walSinceCheckpoint() throws IOException {
+        Report last = database.lastAnswer().get();
+        return last.is(Report.State.PRIMARY)
+                ? last.position().offset() - server.data().control().checkpoint().offset()
+                : 0;
     }
 
     private void decide(Duration elapsed, boolean repeated) throws StepFailure, IOException {
@@ -148,7 +157,7 @@ final class CrashRecoveryWatch implements AutoCloseable {
                 true,
                 "backend "
                         + backend
-                        + " was terminated, because its crash recovery exceeded replication_crash_recovery_timeout and backend "
+                        + " was terminated, because its crash recovery takes longer than replication_crash_recovery_timeout and backend "
                         + successor
                         + " can take over");
     }

@@ -27,6 +27,16 @@ class CrashFailoverTest {
     private boolean repeated;
 
     @Test
+    void theTimeoutIsNotAwaitedIfThereIsTooMuchWalToMeetIt() {
+        Duration half = Duration.ofMillis(500);
+        assertThat(CrashFailover.exceeds(EARLY, EARLY, 0)).isTrue();
+        assertThat(CrashFailover.exceeds(EARLY, half, 900_000_000)).isFalse();
+        assertThat(CrashFailover.exceeds(EARLY, half, 1_100_000_000)).isTrue();
+        assertThat(CrashFailover.exceeds(EARLY, Duration.ZERO, 1_100_000_000)).isFalse();
+        assertThat(CrashFailover.exceeds(Duration.ofMinutes(5), half, 1_100_000_000)).isFalse();
+    }
+
+    @Test
     void unsentWalMattersOnlyWithoutSynchronousReplication() {
         assertThat(objection(EARLY)).isEmpty();
         forecast = new Forecast(0, 1, 0, false, "", List.of());
