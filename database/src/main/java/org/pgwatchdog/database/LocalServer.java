@@ -411,6 +411,11 @@ public final class LocalServer {
         CommandOutcome _ = PostgresPrograms.of(data).promote(limit);
     }
 
+    /// Writes its dirty pages from the kernel's cache at a pace that lets commits continue. Blocks for at most 30 s.
+    public void writeBackDirtyPages() {
+        Writeback.attempt(data.path());
+    }
+
     /// Kills all its processes. One that hangs in a write never returns to its client.
     public void terminate() throws IOException {
         Processes processes = new Processes();

@@ -271,7 +271,9 @@ final class Database implements AutoCloseable {
                                     : WalHistory.NONE;
                     return new Reply(Trouble.NONE, "", report, history, 0, false);
                 }
+                case WRITE_BACK -> local.ifPresent(LocalServer::writeBackDirtyPages);
                 case CHECKPOINT -> {
+                    local.ifPresent(LocalServer::writeBackDirtyPages);
                     checkpoints.write();
                     removeEmptyLostAndFound();
                     long bytes = order.other() < 0 ? checkpoints.databaseBytes() : 0;

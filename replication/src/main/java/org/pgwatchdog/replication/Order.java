@@ -87,7 +87,9 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         /// The same for [#LEAVE]. The reply has no report of the primary if no switchover is needed.
         CHECK_LEAVE(60),
         /// Say whether the host of this backend is shutting down. The text of the reply is empty if it is not.
-        IS_LEAVING(3);
+        IS_LEAVING(3),
+        /// Write the server's dirty pages from the kernel's cache to the disk.
+        WRITE_BACK(40);
 
         private final int seconds;
 

@@ -1,7 +1,6 @@
 package org.pgwatchdog.replication.planned;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -11,7 +10,6 @@ import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.Reply;
 import org.pgwatchdog.replication.rules.Report;
-import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
 
@@ -45,7 +43,6 @@ public final class Preparation {
     private int primary = -1;
     private int successor = -1;
     private boolean diskFull;
-    private boolean successorMustKeepWal;
     private String told = "";
 
     /// Why a command cannot be executed.
@@ -112,9 +109,10 @@ public final class Preparation {
         long start = System.nanoTime();
         checkpoint();
         awaitSuccessor(request, recheck(request, false));
-        if (successor >= 0 && !successorMustKeepWal && !deadline.spent()) {
-            // The promotion would compete with these writes. It does not depend on them.
-            Reply _ = node.apply(Order.checkpoint(successor));
+        if (successor >= 0 && !deadline.spent()) {
+            // The promotion would compete with these writes. A restartpoint would make it slower,
+            // because it renames every WAL segment that has been recycled.
+            Reply _ = node.apply(Order.of(Order.Kind.WRITE_BACK, successor));
         }
         if (evidence.spent()) {
             awaitSuccessor(request, recheck(request, true));
@@ -167,7 +165,6 @@ public final class Preparation {
             primary = current.backend();
             diskFull = current.trouble().code() == Trouble.Code.DISK_FULL;
             successor = reply.report().backend();
-            successorMustKeepWal = mustKeepWal(reply.report(), current);
             if (!reply.busy()) {
                 return;
             }
@@ -186,15 +183,6 @@ public final class Preparation {
                 progress.accept("waiting, because " + told);
             }
         }
-    }
-
-    /// Whether a restartpoint could remove WAL that an absent or lagging standby will need from the successor.
-    static boolean mustKeepWal(Report successor, Report primary) {
-        List<String> kept = successor.server().slots().stream().map(Report.Slot::name).toList();
-        return primary.server().slots().stream()
-                .filter(slot -> !slot.name().equals(Slots.of(successor.backend())))
-                .filter(slot -> !slot.active() || slot.keptBytes() > Upkeep.LAG_MAX)
-                .anyMatch(slot -> !kept.contains(slot.name()));
     }
 
     private void giveUp(String reason) throws Failure {

@@ -16,6 +16,7 @@ import org.pgwatchdog.replication.rules.WalHistory;
 /// Preparations with given replies of the leader. Backend 0 is the primary.
 class PreparationTest {
     private static final Order SWITCH_OVER = Order.of(Order.Kind.SWITCH_OVER, -1);
+    private static final Order WRITE_BACK = Order.of(Order.Kind.WRITE_BACK, 2);
     private static final Order LEAVE = Order.of(Order.Kind.LEAVE, -1);
 
     private final List<Order> sent = new ArrayList<>();
@@ -49,9 +50,10 @@ class PreparationTest {
         assertThat(preparation(check(""), Preparation.UNHURRIED, false).prepare(SWITCH_OVER))
                 .isEqualTo(new Order(Order.Kind.SWITCH_OVER, 0, 2, "", true));
         assertThat(sent)
-                .containsSubsequence(Order.checkpoint(0), Order.checkpoint(2))
+                .containsSubsequence(Order.checkpoint(0), WRITE_BACK)
                 .extracting(Order::kind)
-                .containsOnly(Order.Kind.CHECK_SWITCHOVER, Order.Kind.CHECKPOINT);
+                .containsOnly(
+                        Order.Kind.CHECK_SWITCHOVER, Order.Kind.CHECKPOINT, Order.Kind.WRITE_BACK);
     }
 
     @Test
@@ -70,22 +72,14 @@ class PreparationTest {
 
         assertThat(preparation(check("it lags"), Duration.ZERO, true).prepare(LEAVE))
                 .isEqualTo(new Order(Order.Kind.LEAVE, -1, 2, "", true));
-        assertThat(sent).containsOnlyOnce(Order.checkpoint(0)).doesNotContain(Order.checkpoint(2));
+        assertThat(sent).containsOnlyOnce(Order.checkpoint(0)).doesNotContain(WRITE_BACK);
     }
 
     @Test
-    void noRestartpointRemovesTheWalOfAnAbsentStandby() {
-        var absent = new Report.Slot("pgwatchdog_1", false, 1L << 30, false);
-        var streaming = new Report.Slot("pgwatchdog_1", true, 0, false);
-        assertThat(Preparation.mustKeepWal(withSlots(2), withSlots(0, absent))).isTrue();
-        assertThat(Preparation.mustKeepWal(withSlots(2, absent), withSlots(0, absent))).isFalse();
-        assertThat(Preparation.mustKeepWal(withSlots(2), withSlots(0, streaming))).isFalse();
-    }
+    void noRestartpointRemovesTheWalOfAnAbsentStandby() throws Exception {
+        Order _ = preparation(check(""), Preparation.UNHURRIED, false).prepare(SWITCH_OVER);
 
-    private static Report withSlots(int backend, Report.Slot... slots) {
-        var server = new Report.Server(15, 0, Report.Receiver.NONE, "", List.of(slots));
-        Report.State state = backend == 0 ? Report.State.PRIMARY : Report.State.STANDBY;
-        return new Report(backend, state, "1", Report.NOWHERE, server, Trouble.NONE);
+        assertThat(sent).doesNotContain(Order.checkpoint(2));
     }
 
     @Test
