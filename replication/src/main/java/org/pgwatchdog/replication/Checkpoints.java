@@ -29,6 +29,10 @@ final class Checkpoints {
     private static final String CHECKPOINTER =
             "SELECT coalesce(max(pid), 0) FROM pg_stat_activity WHERE backend_type = 'checkpointer'";
 
+    private static final String SWITCH_WAL =
+            "SELECT pg_switch_wal() WHERE (pg_walfile_name_offset(pg_current_wal_lsn())).file_offset"
+                    + " > pg_size_bytes(current_setting('wal_segment_size')) / 4";
+
     private final Supplier<List<LoginTarget>> logins;
     private final Optional<Path> directory;
     private final Duration stallLimit;
@@ -44,6 +48,14 @@ final class Checkpoints {
     /// Writes a checkpoint, or a restartpoint on a standby.
     void write() throws SessionException {
         ask("CHECKPOINT", CHECKPOINTER);
+    }
+
+    /// After a promotion, a standby receives the used part of the current segment twice, once on each timeline, before it confirms
+    /// a commit. Filling the segment beforehand is cheaper, unless little of it is used.
+    void switchWal() throws SessionException {
+        try (Sql sql = new Sql(logins, directory.isPresent())) {
+            sql.ask(SWITCH_WAL, Database.WRITE);
+        }
     }
 
     /// Begins a checkpoint unless that of an earlier call is still running, and waits only briefly.

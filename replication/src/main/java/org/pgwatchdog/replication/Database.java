@@ -271,6 +271,7 @@ final class Database implements AutoCloseable {
                                     : WalHistory.NONE;
                     return new Reply(Trouble.NONE, "", report, history, 0, false);
                 }
+                case SWITCH_WAL -> checkpoints.switchWal();
                 case WRITE_BACK -> local.ifPresent(LocalServer::writeBackDirtyPages);
                 case CHECKPOINT -> {
                     local.ifPresent(LocalServer::writeBackDirtyPages);

@@ -89,7 +89,9 @@ public record Order(Kind kind, int backend, int other, String slot, boolean forc
         /// Say whether the host of this backend is shutting down. The text of the reply is empty if it is not.
         IS_LEAVING(3),
         /// Write the server's dirty pages from the kernel's cache to the disk.
-        WRITE_BACK(40);
+        WRITE_BACK(40),
+        /// Begin a new WAL segment on this primary, unless the current one is still almost empty.
+        SWITCH_WAL(5);
 
         private final int seconds;
 

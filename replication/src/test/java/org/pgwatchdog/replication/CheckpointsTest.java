@@ -41,7 +41,25 @@ class CheckpointsTest {
             assertThat(slow.get(1, TimeUnit.MINUTES)).isTrue();
 
             onlyEarlierReleasesGetTheSize(trio);
+            onlyAWellUsedSegmentIsSwitched(trio, checkpoints);
         }
+    }
+
+    private static void onlyAWellUsedSegmentIsSwitched(Trio trio, Checkpoints checkpoints)
+            throws Exception {
+        String segment = "SELECT pg_walfile_name(pg_current_wal_insert_lsn())";
+        String fill =
+                "SELECT pg_logical_emit_message(true, 'fill', repeat('x', pg_size_bytes(current_setting('wal_segment_size'))::int / 6))";
+        trio.sql(0, "SELECT pg_switch_wal()");
+        trio.sql(0, fill);
+        String first = trio.sql(0, segment);
+
+        checkpoints.switchWal();
+        assertThat(trio.sql(0, segment)).isEqualTo(first);
+
+        trio.sql(0, fill);
+        checkpoints.switchWal();
+        assertThat(trio.sql(0, segment)).isGreaterThan(first);
     }
 
     private static void onlyEarlierReleasesGetTheSize(Trio trio) {

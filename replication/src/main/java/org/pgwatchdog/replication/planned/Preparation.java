@@ -107,6 +107,9 @@ public final class Preparation {
         TimeLimit evidence = new TimeLimit(EVIDENCE_AGE);
         awaitSuccessor(request, first);
         long start = System.nanoTime();
+        if (!diskFull && !deadline.spent()) {
+            Reply _ = node.apply(Order.of(Order.Kind.SWITCH_WAL, primary));
+        }
         checkpoint();
         awaitSuccessor(request, recheck(request, false));
         if (successor >= 0 && !deadline.spent()) {

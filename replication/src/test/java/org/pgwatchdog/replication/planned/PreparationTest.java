@@ -53,7 +53,10 @@ class PreparationTest {
                 .containsSubsequence(Order.checkpoint(0), WRITE_BACK)
                 .extracting(Order::kind)
                 .containsOnly(
-                        Order.Kind.CHECK_SWITCHOVER, Order.Kind.CHECKPOINT, Order.Kind.WRITE_BACK);
+                        Order.Kind.CHECK_SWITCHOVER,
+                        Order.Kind.SWITCH_WAL,
+                        Order.Kind.CHECKPOINT,
+                        Order.Kind.WRITE_BACK);
     }
 
     @Test
