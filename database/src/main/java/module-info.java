@@ -12,4 +12,6 @@ module org.pgwatchdog.database {
             org.pgwatchdog.replication;
     exports org.pgwatchdog.database.rebuild to
             org.pgwatchdog.replication;
+    exports org.pgwatchdog.database.timeline to
+            org.pgwatchdog.replication;
 }

@@ -19,6 +19,7 @@ import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.database.rebuild.RebuildMethod;
 import org.pgwatchdog.database.rebuild.RebuildOptions;
 import org.pgwatchdog.database.rebuild.ServerRebuild;
+import org.pgwatchdog.database.timeline.TimelineFiles;
 
 /// One PostgreSQL server of this host, and all that can be done to it without SQL: start, stop, point at a primary, rewind,
 /// copy. Each step blocks, with a limit, and throws an [IOException] that says what went wrong. One step at a time.
@@ -316,7 +317,7 @@ public final class LocalServer {
         return data.backgroundProcess("startup").filter(StartupProcess::waitsForQuery).isPresent();
     }
 
-    private void start(boolean mayResume, List<String> more) throws IOException {
+    void start(boolean mayResume, List<String> more) throws IOException {
         if (data.runs()) {
             return;
         }
@@ -399,6 +400,12 @@ public final class LocalServer {
     /// @param highest the highest number that any server is known to have used
     public void reserveTimelines(long own, long highest) throws IOException {
         new TimelineReservation(data).reserve(own, highest);
+    }
+
+    /// The files of the timelines that it has not reached. Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    public TimelineFiles timelineFiles() {
+        return new LaterTimelines(this);
     }
 
     /// Whether `pg_ctl` would promote it now. It refuses while a former primary is in crash recovery.

@@ -222,15 +222,14 @@ record WalFiles(DataDirectory data, AtomicLong filesRead) {
         }
     }
 
-    private static long end(Segment segment) throws IOException {
+    static long end(Segment segment) throws IOException {
         try (FileChannel channel = FileChannel.open(segment.file())) {
             int written = 0;
             int unwritten = segment.size() / segment.pageSize();
             while (unwritten - written > 1) {
                 int middle = (written + unwritten) / 2;
                 long offset = (long) middle * segment.pageSize();
-                if (read(channel, offset, SHORT_HEADER).getLong(PAGE_ADDRESS)
-                        == segment.start() + offset) {
+                if (hasPage(channel, segment.start(), offset)) {
                     written = middle;
                 } else {
                     unwritten = middle;
@@ -240,6 +239,11 @@ record WalFiles(DataDirectory data, AtomicLong filesRead) {
             ByteBuffer page = read(channel, offset, segment.pageSize());
             return segment.start() + offset + used(page, offset == 0 ? LONG_HEADER : SHORT_HEADER);
         }
+    }
+
+    /// Whether the page at this offset has been written in the segment that begins at the LSN `start`.
+    static boolean hasPage(FileChannel channel, long start, long offset) throws IOException {
+        return read(channel, offset, SHORT_HEADER).getLong(PAGE_ADDRESS) == start + offset;
     }
 
     /// How many bytes of the last page belong to complete records. PostgreSQL fills the rest of a page with zeros.
@@ -263,8 +267,7 @@ record WalFiles(DataDirectory data, AtomicLong filesRead) {
     }
 
     /// Bytes past the end of the file read as zeros.
-    private static ByteBuffer read(FileChannel channel, long offset, int length)
-            throws IOException {
+    static ByteBuffer read(FileChannel channel, long offset, int length) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.nativeOrder());
         int count = 0;
         while (bytes.hasRemaining() && count >= 0) {

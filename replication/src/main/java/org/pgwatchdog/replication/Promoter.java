@@ -109,6 +109,7 @@ final class Promoter {
         } else if (!isPromoting() && !questions.isPrimary()) {
             finishReplay(before);
             if (database.local().isPresent()) {
+                new TimelineSwitch(database).preparePromotion(before);
                 // The archive tells it which timeline IDs are in use.
                 if (!archiveHangs) {
                     database.server().restoreArchiveAccess();

@@ -26,6 +26,7 @@ final class StandbyActions {
     private final int backend;
     private final Rebuild rebuild;
     private final RewindRepair rewindRepair;
+    private final TimelineSwitch timelineSwitch;
 
     /// The slot that it had from somebody else. Left there, it would fill the primary's disk.
     private String formerSlot = "";
@@ -46,6 +47,7 @@ final class StandbyActions {
         this.backend = database.member().backend();
         this.rebuild = new Rebuild(plan, this, database, databases, cluster);
         this.rewindRepair = new RewindRepair(this, database, databases);
+        this.timelineSwitch = new TimelineSwitch(database);
     }
 
     /// @param request how the server is rebuilt, if that is the step
@@ -157,6 +159,11 @@ final class StandbyActions {
         }
     }
 
+    /// Repairs the WAL segment that an interrupted switch to a new timeline has left.
+    void repairWal(Report own) {
+        timelineSwitch.repairFiles(own);
+    }
+
     /// Adapts the synchronization of logical replication slots to the server's role.
     void keepFailoverSlots(ClusterView view, Basis basis) {
         Report own = basis.own();
@@ -239,7 +246,11 @@ final class StandbyActions {
                 basis,
                 () -> {
                     database.receiveFrom(upstream);
-                    if (basis.own().has(Flag.REPLAY_BLOCKED)
+                    if (timelineSwitch.redirect(basis.own(), basis.primary())) {
+                        tell(
+                                true,
+                                "was restarted, because it was waiting for an abandoned timeline");
+                    } else if (basis.own().has(Flag.REPLAY_BLOCKED)
                             && basis.primary().has(Flag.COMMITS_WAIT)) {
                         tell(
                                 true,

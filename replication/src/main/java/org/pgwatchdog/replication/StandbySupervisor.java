@@ -241,6 +241,7 @@ final class StandbySupervisor implements AutoCloseable {
         }
         if (!maintenance || own.streamsFrom(view.primary())) {
             repairs.removeStartOverrides(own, source.history());
+            repairs.repairWal(own);
         }
         Object seen = List.of(view, own.state(), own.receiver().source());
         if (!seen.equals(lastSeen)) {

@@ -49,6 +49,7 @@ final class HouseRulesTest {
             DivergedWal 1: a hard link, which it syncs
             EventFile 1: a log, which it syncs
             FileTrees 1: directory trees, which are synced as a whole
+            FirstSegment 1: pages of an open WAL segment, which it syncs
             FlightRecorder 2: a log, which it syncs
             IpcSocketFile 3: a socket
             LocalServer 3: temporary files

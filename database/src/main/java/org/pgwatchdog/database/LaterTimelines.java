@@ -1,0 +1,83 @@
+package org.pgwatchdog.database;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.pgwatchdog.command.files.DurableFiles;
+import org.pgwatchdog.database.timeline.TimelineFiles;
+
+/// Implements [TimelineFiles] for one server.
+record LaterTimelines(LocalServer server) implements TimelineFiles {
+    @Override
+    public SortedMap<Long, List<WalPosition>> continuing(WalPosition position) throws IOException {
+        SortedMap<Long, List<WalPosition>> found = new TreeMap<>();
+        for (long timeline : new WalFiles(server.data()).timelinesWithHistory()) {
+            if (timeline <= position.timeline()) {
+                break;
+            }
+            List<WalPosition> history = TimelineHistory.read(server.data(), timeline);
+            if (TimelineHistory.leads(history, position, Long.MAX_VALUE)) {
+                found.put(timeline, history);
+            }
+        }
+        return found;
+    }
+
+    @Override
+    public boolean completeFirstSegments() throws IOException {
+        DataDirectory data = server.data();
+        if (Files.exists(data.path().resolve("backup_label"))) {
+            // After a rewind or a restore, pg_control does not describe the files in pg_wal yet.
+            return false;
+        }
+        boolean changed = false;
+        for (Map.Entry<Long, List<WalPosition>> later :
+                continuing(ControlData.of(data).position()).entrySet()) {
+            Optional<FirstSegment> first = FirstSegment.of(data, later.getKey(), later.getValue());
+            changed |= first.isPresent() && first.get().complete();
+        }
+        if (changed) {
+            // This ends the pause of a startup process that waits for WAL.
+            data.reload();
+        }
+        return changed;
+    }
+
+    @Override
+    public void createFirstSegment(long timeline, List<WalPosition> history) throws IOException {
+        Optional<FirstSegment> first = FirstSegment.of(server.data(), timeline, history);
+        if (first.isPresent()) {
+            first.get().create();
+        }
+    }
+
+    @Override
+    public void restartOn(long timeline) throws IOException {
+        server.stop();
+        server.start(
+                false,
+                List.of(StartOverrides.line("recovery_target_timeline", Long.toString(timeline))));
+    }
+
+    @Override
+    public void restartWithout(Map<Long, List<WalPosition>> timelines) throws IOException {
+        DataDirectory data = server.data();
+        server.stop();
+        long reached = server.storedWal().end().timeline();
+        for (Map.Entry<Long, List<WalPosition>> later : timelines.entrySet()) {
+            if (later.getKey() > reached) {
+                Optional<FirstSegment> first =
+                        FirstSegment.of(data, later.getKey(), later.getValue());
+                if (first.isPresent()) {
+                    DurableFiles.delete(first.get().file());
+                }
+                DurableFiles.delete(data.path().resolve(TimelineHistory.file(later.getKey())));
+            }
+        }
+        server.start(false);
+    }
+}

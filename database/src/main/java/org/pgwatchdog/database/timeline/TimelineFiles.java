@@ -1,0 +1,27 @@
+package org.pgwatchdog.database.timeline;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import org.pgwatchdog.database.WalPosition;
+
+/// The files of the timelines that a standby knows but has not reached. The methods block.
+public interface TimelineFiles {
+    /// Returns the later timelines whose histories pass through this position, with those histories.
+    SortedMap<Long, List<WalPosition>> continuing(WalPosition position) throws IOException;
+
+    /// Completes each partly received first segment of such a timeline up to its switch point. The server may be running.
+    ///
+    /// @return whether a file was changed
+    boolean completeFirstSegments() throws IOException;
+
+    /// Creates a missing first segment from that of the parent timeline. No WAL receiver may be running.
+    void createFirstSegment(long timeline, List<WalPosition> history) throws IOException;
+
+    /// Restarts the standby with this `recovery_target_timeline`, which lasts until its next start.
+    void restartOn(long timeline) throws IOException;
+
+    /// Restarts the standby, and removes the files of those of these timelines of which it has no WAL record.
+    void restartWithout(Map<Long, List<WalPosition>> timelines) throws IOException;
+}

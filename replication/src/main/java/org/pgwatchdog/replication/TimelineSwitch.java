@@ -1,0 +1,131 @@
+package org.pgwatchdog.replication;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import org.pgwatchdog.database.Timeline;
+import org.pgwatchdog.database.WalPosition;
+import org.pgwatchdog.database.timeline.TimelineFiles;
+import org.pgwatchdog.replication.report.ReplayTime;
+import org.pgwatchdog.replication.rules.Report;
+import org.pgwatchdog.replication.rules.Trouble;
+import org.pgwatchdog.session.SessionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Repairs a standby of this host whose switch to a new timeline was interrupted, usually by the loss of the new primary.
+///
+/// PostgreSQL makes a timeline its recovery target as soon as it has the history file, and keeps that target until it is
+/// restarted. It assumes that it will receive the WAL of that timeline. One thread uses an instance.
+final class TimelineSwitch {
+    private static final Logger LOG = LoggerFactory.getLogger(TimelineSwitch.class);
+
+    private final Database database;
+
+    /// The timeline of the primary for which the standby was last restarted. A second restart would not help.
+    private long restartedFor;
+
+    TimelineSwitch(Database database) {
+        this.database = database;
+    }
+
+    /// Completes a partly received segment, with which the standby could not start.
+    void repairFiles(Report own) {
+        boolean receivesNothing =
+                own.is(Report.State.CRASHED_STANDBY)
+                        || own.is(Report.State.STARTING)
+                        || (own.is(Report.State.STANDBY) && !own.receiver().streams());
+        try {
+            if (receivesNothing && database.local().isPresent()) {
+                completeFirstSegments();
+            }
+        } catch (StepFailure | IOException e) {
+            LOG.debug("could not check the WAL segments of backend {}", own.backend(), e);
+        }
+    }
+
+    private void completeFirstSegments() throws StepFailure, IOException {
+        if (files().completeFirstSegments()) {
+            LOG.info(
+                    "backend {} had received only a part of the first WAL segment of a new timeline;"
+                            + " the WAL before the switch point was copied from the previous timeline",
+                    database.member().backend());
+        }
+    }
+
+    /// Prepares a standby that has replayed all of its WAL for its promotion, which derives the new timeline from the recovery target.
+    ///
+    /// If the standby is at the target's switch point, the target becomes an empty ancestor, whose segment lagging standbys will
+    /// request. If it is before that point, the new history would claim WAL that the server lacks, and mislead `pg_rewind`.
+    ///
+    /// @throws StepFailure if the standby had to be restarted, so that the servers must be compared again
+    void preparePromotion(Report before) throws StepFailure, IOException, SessionException {
+        if (files().continuing(replayed(before)).isEmpty() || hasFixedTarget()) {
+            return;
+        }
+        WalPosition end = replayed(database.freshReport());
+        completeFirstSegments();
+        for (Map.Entry<Long, List<WalPosition>> later : files().continuing(end).entrySet()) {
+            if (later.getValue().getLast().offset() > end.offset()) {
+                files().restartOn(end.timeline());
+                throw StepFailure.of(
+                        "backend %d was restarted, because it cannot reach timeline %d"
+                                .formatted(before.backend(), later.getKey()));
+            }
+            files().createFirstSegment(later.getKey(), later.getValue());
+        }
+    }
+
+    /// Restarts a standby whose recovery target keeps it from following this primary. It must have the primary's history file first,
+    /// or it could find the same target in the archive again.
+    ///
+    /// @return whether it was restarted
+    boolean redirect(Report own, Report primary) throws StepFailure, IOException, SessionException {
+        if (database.local().isEmpty()
+                || !own.is(Report.State.STANDBY)
+                || own.receiver().streams()
+                || ReplayTime.isAdvancing(own)
+                || own.details().warning(Trouble.Code.CONFIGURATION_ERROR).isPresent()
+                || own.timeline() >= primary.timeline()
+                || primary.details().history().isEmpty()
+                || restartedFor == primary.timeline()
+                || Timeline.newest(database.server().data().path()) < primary.timeline()) {
+            return false;
+        }
+        SortedMap<Long, List<WalPosition>> abandoned = files().continuing(replayed(own));
+        abandoned.entrySet().removeIf(it -> leadsTo(primary, it.getKey(), it.getValue().getLast()));
+        if (abandoned.isEmpty() && !hasFixedTarget()) {
+            return false;
+        }
+        restartedFor = primary.timeline();
+        files().restartWithout(abandoned);
+        return true;
+    }
+
+    /// Whether the timeline with this ID and this switch point is the primary's or one of its ancestors.
+    private static boolean leadsTo(Report primary, long timeline, WalPosition switchPoint) {
+        List<WalPosition> history = primary.details().history();
+        int next = history.indexOf(switchPoint) + 1;
+        return next > 0
+                && timeline
+                        == (next < history.size() ? history.get(next) : primary.position())
+                                .timeline();
+    }
+
+    private boolean hasFixedTarget() throws SessionException {
+        return !database.sql()
+                .ask("SHOW recovery_target_timeline")
+                .getFirst()
+                .getFirst()
+                .equals("latest");
+    }
+
+    private static WalPosition replayed(Report standby) {
+        return new WalPosition(standby.timeline(), standby.server().replayed());
+    }
+
+    private TimelineFiles files() throws StepFailure {
+        return database.server().timelineFiles();
+    }
+}
