@@ -29,7 +29,9 @@ import org.pgwatchdog.daemon.control.ControlLimits;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.control.ControlServer;
 import org.pgwatchdog.daemon.control.HookNotice;
+import org.pgwatchdog.daemon.failover.OrderJson;
 import org.pgwatchdog.daemon.loop.Driver;
+import org.pgwatchdog.daemon.parameters.ParameterReport;
 import org.pgwatchdog.daemon.roles.LeaderChoice;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.daemon.status.HistoryEntry;
@@ -76,6 +78,8 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
 
         /// Asks all nodes for their latest errors about backends. Does not block.
         CompletionStage<ControlAnswer> backendErrors();
+
+        ParameterReport parameters();
 
         /// Explains why a takeover happened; blocks.
         ControlAnswer explain(ControlRequest.Explain request);
@@ -130,6 +134,10 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
             case ControlRequest.Events _ ->
                     CompletableFuture.completedFuture(ControlAnswer.of(historyJson()));
             case ControlRequest.BackendErrors _ -> services.backendErrors();
+            case ControlRequest.Parameters _ ->
+                    CompletableFuture.completedFuture(
+                            ControlAnswer.of(
+                                    JsonParser.parseString(OrderJson.text(services.parameters()))));
             case ControlRequest.Explain explain ->
                     inBackground("explain", () -> services.explain(explain));
             case ControlRequest.ExplainPrimary _ ->

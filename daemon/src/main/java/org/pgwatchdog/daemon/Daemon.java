@@ -39,6 +39,7 @@ import org.pgwatchdog.daemon.key.KeyRequests;
 import org.pgwatchdog.daemon.key.LocalKey;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.loop.ProcessClock;
+import org.pgwatchdog.daemon.parameters.ParameterReport;
 import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.daemon.peer.RequestChannel;
 import org.pgwatchdog.daemon.reach.ClientProbe;
@@ -631,6 +632,11 @@ public final class Daemon {
         @Override
         public EventHistory history() {
             return nodeHistory.history();
+        }
+
+        @Override
+        public ParameterReport parameters() {
+            return databases.parameters();
         }
 
         @Override

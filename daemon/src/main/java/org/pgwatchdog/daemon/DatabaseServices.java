@@ -24,6 +24,8 @@ import org.pgwatchdog.daemon.failover.OrderJson;
 import org.pgwatchdog.daemon.failover.ReplicationStatus;
 import org.pgwatchdog.daemon.failover.RolePassword;
 import org.pgwatchdog.daemon.http.DatabaseCheckPort;
+import org.pgwatchdog.daemon.parameters.ParameterReport;
+import org.pgwatchdog.daemon.parameters.ParameterWatch;
 import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.daemon.placement.LocalServers;
 import org.pgwatchdog.daemon.primary.AddressRequests;
@@ -55,6 +57,7 @@ final class DatabaseServices implements AutoCloseable {
     private final FencedDatabases fencing;
     private final ClusterConfiguration configuration;
     private final FailoverReadiness readiness;
+    private final ParameterWatch parameters;
     private final Optional<PrimaryAddress> primaryAddress;
 
     /// What the services need of their node.
@@ -106,6 +109,9 @@ final class DatabaseServices implements AutoCloseable {
                         replication,
                         node.peers(),
                         node.notices());
+        this.parameters =
+                new ParameterWatch(node.settings(), node.snapshot(), replication, node.peers());
+        readiness.contribute(parameters::findings);
         this.primaryAddress = primaryAddressOf(new AddressRequests(node.peers()));
         primaryAddress.ifPresent(address -> readiness.contribute(address::takeoverFindings));
         bridge.pool().ifPresent(this::connect);
@@ -197,6 +203,7 @@ final class DatabaseServices implements AutoCloseable {
     void start() {
         replication.ifPresent(ManagedReplication::start);
         configuration.start();
+        parameters.start();
         readiness.start();
         primaryAddress.ifPresent(PrimaryAddress::start);
     }
@@ -224,6 +231,10 @@ final class DatabaseServices implements AutoCloseable {
                         watches.host()::termination,
                         addresses,
                         node.notices()));
+    }
+
+    ParameterReport parameters() {
+        return parameters.report();
     }
 
     FencedDatabases fencing() {
@@ -273,6 +284,7 @@ final class DatabaseServices implements AutoCloseable {
                 () -> primaryAddress.ifPresent(PrimaryAddress::close),
                 readiness::close,
                 configuration::close,
+                parameters::close,
                 () -> replication.ifPresent(ManagedReplication::close),
                 records::close,
                 fencing::close);

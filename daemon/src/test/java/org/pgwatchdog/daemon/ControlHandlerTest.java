@@ -22,6 +22,7 @@ import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.control.HookEvent;
 import org.pgwatchdog.daemon.control.HookNotice;
+import org.pgwatchdog.daemon.parameters.ParameterReport;
 import org.pgwatchdog.daemon.roles.LeaderChoice;
 import org.pgwatchdog.daemon.status.EventHistory;
 import org.pgwatchdog.replication.Order;
@@ -148,6 +149,11 @@ class ControlHandlerTest {
         @Override
         public EventHistory history() {
             return history;
+        }
+
+        @Override
+        public ParameterReport parameters() {
+            throw new UnsupportedOperationException();
         }
 
         @Override

@@ -42,6 +42,9 @@ public sealed interface ControlRequest {
     /// Returns the latest errors about backends of all nodes, as events.
     record BackendErrors() implements ControlRequest {}
 
+    /// Returns the last comparison of the cluster-wide parameters.
+    record Parameters() implements ControlRequest {}
+
     /// Explains why a takeover happened and how long it took, or lists the takeovers that can be explained.
     ///
     /// @param number 1 for the last takeover, 2 for the one before it …
@@ -114,6 +117,7 @@ public sealed interface ControlRequest {
             case Recovery _ -> "recovery";
             case Events _ -> "events";
             case BackendErrors _ -> "backend-errors";
+            case Parameters _ -> "parameters";
             case Explain _ -> "explain";
             case ExplainPrimary _ -> "explain-primary";
             case Doctor _ -> "doctor";
@@ -141,6 +145,7 @@ public sealed interface ControlRequest {
                     Pause _,
                     Events _,
                     BackendErrors _,
+                    Parameters _,
                     Explain _,
                     ExplainPrimary _,
                     Dump _ ->
@@ -174,6 +179,7 @@ public sealed interface ControlRequest {
                     Reload _,
                     Pause _,
                     BackendErrors _,
+                    Parameters _,
                     ExplainPrimary _,
                     Dump _ -> {}
         }
@@ -199,6 +205,7 @@ public sealed interface ControlRequest {
                             json.flag("force"));
             case "events" -> new Events(json.flag("follow"));
             case "backend-errors" -> new BackendErrors();
+            case "parameters" -> new Parameters();
             case "explain" ->
                     new Explain(json.optional("number", json::whole).orElse(1), json.flag("list"));
             case "explain-primary" -> new ExplainPrimary();

@@ -89,6 +89,7 @@ class ControlSocketTest {
                         new ControlRequest.Explain(3, true),
                         new ControlRequest.Dump(),
                         new ControlRequest.BackendErrors(),
+                        new ControlRequest.Parameters(),
                         new ControlRequest.ExplainPrimary(),
                         new ControlRequest.Doctor(
                                 List.of("/etc/a b", "/c"), true, Duration.ofSeconds(9)),

@@ -3,8 +3,10 @@ package org.pgwatchdog.bridge.conf;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.wire.auth.AuthMethod;
@@ -167,6 +169,21 @@ public record WatchdogSettings(
     /// Which peers may connect without TLS.
     public PeerTlsMode peerTls() {
         return PeerTlsMode.of(values());
+    }
+
+    /// The values of the parameters that must be the same on all nodes, including defaults, as a file would spell them.
+    public Map<String, String> clusterWideValues() {
+        return ClusterWideValues.of(this);
+    }
+
+    /// A written value in the spelling of [#clusterWideValues]; empty if it is invalid, or if the parameter is not among them.
+    public static Optional<String> clusterWideValue(String name, String text) {
+        return ClusterWideValues.normalize(name, text);
+    }
+
+    /// The names of the parameters that the files set.
+    public Set<String> writtenParameters() {
+        return Set.copyOf(effective.entries().keySet());
     }
 
     /// The checked values, for a record that reads its own parameters.

@@ -95,6 +95,14 @@ public enum FindingKind {
     STANDBY_AHEAD(FIT, FIT, FIT, REPLICATE, FAILS, Code.AHEAD_OF_PRIMARY),
     /// A configuration error would keep PostgreSQL or pgwatchdog from starting again.
     WOULD_NOT_RESTART(FIT, LESS_SUITABLE, FIT, BOOT, WARNS, Code.CONFIGURATION_ERROR),
+    /// A parameter of pgwatchdog differs from the cluster's, so that the node would not assign the virtual IP as clients expect.
+    VIP_PARAMETER_DIFFERS(UNFIT, FIT, FIT, LEAD, FAILS, Code.CANNOT_LEAD),
+    /// The same for the primary address.
+    PRIMARY_ADDRESS_PARAMETER_DIFFERS(FIT, UNFIT, FIT, PROMOTE, FAILS, Code.CANNOT_SERVE),
+    /// A parameter for fencing or synchronous replication differs from the cluster's.
+    SAFETY_PARAMETER_DIFFERS(FIT, LESS_SUITABLE, FIT, PROMOTE, WARNS, Code.HOST_DIFFERS),
+    /// Another cluster-wide parameter of pgwatchdog differs.
+    PARAMETER_DIFFERS(FIT, FIT, FIT, LEAD, WARNS, Code.HOST_DIFFERS),
     /// A unit does not start at boot.
     NOT_ENABLED(FIT, FIT, FIT, BOOT, WARNS, Code.NOT_ENABLED),
     /// A certificate expires soon, or has expired but is not verified.

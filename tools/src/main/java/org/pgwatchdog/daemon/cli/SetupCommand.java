@@ -92,7 +92,7 @@ final class SetupCommand implements Callable<Integer> {
             description =
                     "For a new host of a running cluster, instead of --primary: find the primary on the"
                             + " other hosts. This host's data directory is REPLACED by a base backup of"
-                            + " that primary. Implies --edit-pgpool and --edit-postgresql.")
+                            + " that primary, and the cluster-wide parameters are copied. Implies --edit-pgpool and --edit-postgresql.")
     private boolean joins;
 
     @Option(

@@ -29,6 +29,7 @@ import org.pgwatchdog.daemon.wiring.PoolProgram;
 /// @param ownFile the path of pgwatchdog's file, which may not exist yet
 /// @param own the content of [#presentOwn], if there is such a file
 /// @param program the Pgpool-II that reads pgpool.conf, if it was found
+/// @param inherited the values that a joining host gets from the cluster
 record Configuration(
         Path poolFile,
         PgpoolConf original,
@@ -37,7 +38,8 @@ record Configuration(
         Optional<String> converted,
         Path ownFile,
         Optional<PgpoolConf> own,
-        Optional<PoolProgram> program) {
+        Optional<PoolProgram> program,
+        InheritedParameters inherited) {
     static final String FOLLOW_PRIMARY = "follow_primary_command";
 
     static final String PROTOCOL = "watchdog_protocol";
@@ -45,7 +47,11 @@ record Configuration(
     /// The name of the converted file, beside pgwatchdog's own file.
     private static final String CONVERTED = "pgpool.conf";
 
-    static Configuration read(Path poolFile, Path ownFile, Optional<PoolProgram> program)
+    static Configuration read(
+            Path poolFile,
+            Path ownFile,
+            Optional<PoolProgram> program,
+            InheritedParameters inherited)
             throws SetupRefusal, IOException {
         PgpoolConf original = readable(poolFile);
         Path present = presentOwn(poolFile, ownFile);
@@ -64,7 +70,15 @@ record Configuration(
         boolean isLegacy = isNode && !release.equals(Optional.of(OldRelease.V3_5_TO_4_1));
         if (release.isEmpty() || isLegacy) {
             return new Configuration(
-                    poolFile, original, original, release, Optional.empty(), ownFile, own, program);
+                    poolFile,
+                    original,
+                    original,
+                    release,
+                    Optional.empty(),
+                    ownFile,
+                    own,
+                    program,
+                    inherited);
         }
         String converted = convert(poolFile, release);
         Path copy = Files.createTempFile("pgwatchdog-setup", ".conf");
@@ -78,7 +92,8 @@ record Configuration(
                     Optional.of(converted),
                     ownFile,
                     own,
-                    program);
+                    program,
+                    inherited);
         } finally {
             Files.delete(copy);
         }
@@ -173,6 +188,11 @@ record Configuration(
 
     /// The value that pgwatchdog uses.
     Optional<String> value(String key) {
+        return Optional.ofNullable(inherited.values().get(key)).or(() -> writtenValue(key));
+    }
+
+    /// The value in the files of this host.
+    Optional<String> writtenValue(String key) {
         return ownValue(key).or(() -> pool.value(key));
     }
 

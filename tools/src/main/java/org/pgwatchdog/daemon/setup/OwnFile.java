@@ -4,10 +4,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.pgwatchdog.bridge.conf.ConfEdit;
 import org.pgwatchdog.bridge.conf.ConfEntry;
+import org.pgwatchdog.daemon.parameters.NodeParameters;
 
 /// Adds lines to `/etc/pgwatchdog/pgwatchdog.conf`. An existing line stays, unless an option requires another value.
 /// Both cases are reported.
@@ -18,10 +22,13 @@ final class OwnFile {
             # leaves alone what is here.
             """;
 
+    private static final String HIDDEN = "...";
+
     private final Configuration conf;
     private final ConfEdit edit;
     private final StringBuilder added = new StringBuilder();
     private final List<String> told = new ArrayList<>();
+    private final Set<String> addedKeys = new HashSet<>();
     private String lastReason = "";
 
     /// Begins with the present content, if there is any.
@@ -32,9 +39,11 @@ final class OwnFile {
         this.edit = new ConfEdit(conf.ownFile(), content);
     }
 
-    /// Adds a line, unless the file has one for this key.
+    /// Adds a line, unless the file or the cluster has a value for this key.
     void add(String key, String value, String reason) {
-        put(key, value, reason, false);
+        if (!conf.inherited().has(key)) {
+            put(key, value, reason, false);
+        }
     }
 
     /// Adds a line that an option requires, or replaces the one that is there.
@@ -49,6 +58,9 @@ final class OwnFile {
         Optional<ConfEntry> present = conf.own().flatMap(own -> own.find(key));
         String written = ConfEdit.written(value);
         if (present.isEmpty()) {
+            if (!addedKeys.add(key)) {
+                return;
+            }
             if (!reason.isEmpty() && !reason.equals(lastReason)) {
                 added.append("\n# ").append(reason).append('\n');
             }
@@ -58,7 +70,12 @@ final class OwnFile {
             String now = present.get().source() + ": " + key + " = ";
             if (isAsked) {
                 edit.set(key, value);
-                told.add(now + written + " (changed, " + reason + ")");
+                told.add(
+                        now
+                                + (NodeParameters.isConfidential(key) ? HIDDEN : written)
+                                + " (changed, "
+                                + reason
+                                + ")");
             } else {
                 told.add(
                         now
@@ -69,9 +86,14 @@ final class OwnFile {
         }
     }
 
-    /// The added lines, each with its reason above it; empty if nothing was missing.
+    /// The added lines for the report, each with its reason above it; empty if nothing was missing.
     String added() {
-        return added.toString();
+        return added.toString().lines().map(OwnFile::shown).collect(Collectors.joining("\n"));
+    }
+
+    private static String shown(String line) {
+        String key = line.replaceFirst(" = .*", "");
+        return NodeParameters.isConfidential(key) ? key + " = " + HIDDEN : line;
     }
 
     /// What happened to existing lines with other values.

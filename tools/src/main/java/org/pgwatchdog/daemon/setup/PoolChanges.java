@@ -138,6 +138,11 @@ final class PoolChanges {
         return lines;
     }
 
+    /// The parameters that are changed.
+    List<String> names() {
+        return edit.changes().stream().map(ConfEdit.Change::key).toList();
+    }
+
     FileChange file() {
         return new FileChange(conf.poolFile(), edit.content(), new FileChange.Access.Open(), true);
     }

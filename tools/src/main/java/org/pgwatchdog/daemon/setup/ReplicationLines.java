@@ -139,7 +139,7 @@ final class ReplicationLines {
         }
         clients.choose(found.getFirst());
         synchronous(own, nodes);
-        if (conf.text("bridge_mode").isEmpty()) {
+        if (conf.writtenValue("bridge_mode").isEmpty() && mode().equals("managed")) {
             own.add(
                     "bridge_mode",
                     mode(),
@@ -176,7 +176,10 @@ final class ReplicationLines {
                                 conf.poolValue("load_balance_mode").orElse("on")));
         boolean queries =
                 conf.text("wd_lifecheck_method").filter("query"::equalsIgnoreCase).isPresent();
-        if (!balances && !queries && conf.value(PRIMARY_ONLY).isEmpty()) {
+        boolean isWanted =
+                conf.writtenValue(PRIMARY_ONLY).isEmpty()
+                        && conf.value(PRIMARY_ONLY).filter(PgpoolConf::isOff).isEmpty();
+        if (!balances && !queries && isWanted) {
             own.add(PRIMARY_ONLY, "on", "no standby can affect the clients of Pgpool-II");
             if (conf.value("bridge_pcp_listen").isEmpty()) {
                 own.add(

@@ -5,10 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.pgwatchdog.bridge.conf.BridgeSettings;
 import org.pgwatchdog.bridge.conf.NeededFiles;
@@ -18,6 +20,7 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.Account;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.daemon.client.LocalDaemon;
+import org.pgwatchdog.daemon.failover.DerivedLogins;
 import org.pgwatchdog.daemon.service.BootUnits;
 import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.daemon.setup.FileChange.Access;
@@ -46,7 +49,12 @@ public final class Setup {
     private boolean poolIsReady;
 
     /// @param reader the user as whom the plan is made; empty if the process has not switched
-    private Setup(SetupRequest request, Host host, Path poolFile, Optional<Account> reader)
+    private Setup(
+            SetupRequest request,
+            Host host,
+            Path poolFile,
+            Optional<Account> reader,
+            InheritedParameters inherited)
             throws SetupRefusal, IOException {
         this.reader = reader;
         this.request = request;
@@ -57,8 +65,8 @@ public final class Setup {
                 Configuration.read(
                         poolFile,
                         directory.resolve("pgwatchdog.conf"),
-                        pool.flatMap(Pool::program)
-                                .or(() -> PoolProgram.installed(request.root())));
+                        pool.flatMap(Pool::program).or(() -> PoolProgram.installed(request.root())),
+                        inherited);
         this.key = new SetupKey(conf, request);
         this.roles = new RoleLines(conf, request, key);
     }
@@ -80,7 +88,8 @@ public final class Setup {
             throws SetupRefusal, IOException {
         if (!host.startsServices()) {
             // In a container the daemon runs as this command does.
-            return new Setup(request, host, poolFile, Optional.empty()).plan();
+            return new Setup(request, host, poolFile, Optional.empty(), InheritedParameters.NONE)
+                    .plan();
         }
         ServiceUser service = serviceUser(PoolFile.runningWith(poolFile, request, host));
         Delegates delegates = Delegates.of(service);
@@ -90,7 +99,11 @@ public final class Setup {
                                 List.of(poolFile, Configuration.presentOwn(poolFile, ownFile)))
                         ? service.account().filter(account -> !account.isRoot())
                         : Optional.empty();
-        return Delegates.as(reader, () -> new Setup(request, host, poolFile, reader).plan())
+        return Delegates.as(
+                        reader,
+                        () ->
+                                new Setup(request, host, poolFile, reader, InheritedParameters.NONE)
+                                        .plan())
                 .delegatedTo(delegates);
     }
 
@@ -109,6 +122,7 @@ public final class Setup {
             return join(nodes, node);
         }
         introduce(nodes, node);
+        conf.inherited().addTo(own, conf);
         new VipLines(conf, host, notes).addTo(own, request, nodes.get(node.id()));
         key(own);
         lines.release(request).ifPresent(notes::add);
@@ -180,30 +194,48 @@ public final class Setup {
                             + " used with --root");
         }
         ClusterSurvey survey = survey(nodes, node);
-        Setup standby =
-                new Setup(
-                        request.withPrimary(survey.primary(), primaryIpOn(survey.primary())),
-                        host,
-                        conf.poolFile(),
-                        reader);
+        Setup standby = standbyOf(survey.primary());
         standby.report.add("the cluster's primary is on " + survey.primary());
         standby.notes.addAll(survey.notes());
+        if (standby.conf.inherited().values().isEmpty()) {
+            standby.notes.add(
+                    "the cluster's parameters were not copied, because pgwatchdog on "
+                            + survey.primary()
+                            + " is of an earlier release or has not run yet. Compare "
+                            + conf.ownFile()
+                            + " with that host's file, especially vip_method, before you start pgwatchdog here");
+        }
         return standby.plan();
     }
 
-    /// The primary address for a joining host: that of `--primary-ip`, or else the one that the cluster has.
-    private Optional<String> primaryIpOn(String primary) throws SetupRefusal, IOException {
-        if (request.primaryIp().isPresent()) {
-            return request.primaryIp();
-        }
+    /// An earlier release has stored only the primary address.
+    private Setup standbyOf(String primary) throws SetupRefusal, IOException {
         int port = PostgresScan.onlyRunning(request.root()).port();
+        DerivedLogins logins = roles.logins().orElseThrow();
         try {
-            return SharedFiles.readPrimaryIp(primary, port, roles.logins().orElseThrow());
+            Optional<String> stored = SharedFiles.readParameters(primary, port, logins);
+            InheritedParameters inherited =
+                    stored.isPresent()
+                            ? InheritedParameters.parse(stored.get(), request)
+                            : InheritedParameters.NONE;
+            Optional<String> address =
+                    request.primaryIp()
+                            .or(() -> Optional.ofNullable(inherited.values().get("primary_ip")))
+                            .filter(text -> !text.isEmpty());
+            if (address.isEmpty() && stored.isEmpty()) {
+                address = SharedFiles.readPrimaryIp(primary, port, logins);
+            }
+            return new Setup(
+                    request.withPrimary(primary, address),
+                    host,
+                    conf.poolFile(),
+                    reader,
+                    inherited);
         } catch (SessionException failed) {
             throw new SetupRefusal(
                     "PostgreSQL on "
                             + primary
-                            + " could not be asked for the cluster's primary address: "
+                            + " could not be asked for the cluster's parameters: "
                             + failed.getMessage());
         }
     }
@@ -457,6 +489,9 @@ public final class Setup {
             notes.add(
                     "with the previous listen_addresses, Pgpool-II refuses the clients of the virtual IP. With '*', it listens on all networks of this host, so restrict access with pool_hba.conf and a firewall");
         }
+        Set<String> planned = new HashSet<>(settings.writtenParameters());
+        planned.addAll(changes.names());
+        conf.inherited().note(planned).ifPresent(notes::add);
         Path pcpConf = conf.poolFile().resolveSibling("pcp.conf");
         Optional<String> pcpLine =
                 login.isPresent() ? PoolChanges.pcpLine(pcpConf, login.get()) : Optional.empty();

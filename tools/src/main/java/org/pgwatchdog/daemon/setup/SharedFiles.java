@@ -10,6 +10,7 @@ import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.daemon.failover.DerivedLogins;
+import org.pgwatchdog.daemon.parameters.NodeParameters;
 import org.pgwatchdog.replication.RemoteFile;
 import org.pgwatchdog.session.SessionException;
 
@@ -78,6 +79,16 @@ final class SharedFiles {
     static Optional<String> readPrimaryIp(String host, int port, DerivedLogins logins)
             throws SessionException {
         return read(host, port, logins, PRIMARY_IP, false).map(String::strip);
+    }
+
+    /// Reads the cluster-wide parameters, which the daemon stores; empty if it is of an earlier release.
+    static Optional<String> readParameters(String host, int port, DerivedLogins logins)
+            throws SessionException {
+        return read(host, port, logins, NodeParameters.FILE, false)
+                .map(text ->
+                        new String(
+                                text.getBytes(StandardCharsets.ISO_8859_1),
+                                StandardCharsets.UTF_8));
     }
 
     private static Optional<String> read(

@@ -3,6 +3,7 @@ package org.pgwatchdog.daemon.setup;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,13 +35,13 @@ record VipLines(Configuration conf, Host host, List<String> notes) {
                             + " ADDRESS sets one");
             return;
         }
-        if (conf.value("vip_method").isPresent() || hasWorkingCommands()) {
+        if (!needsInterface()) {
             return;
         }
         InetAddress address = address("virtual IP", vip.get());
         Optional<Network> network =
                 host.networks().stream().filter(one -> one.contains(address)).findFirst();
-        if (host.isOnEc2()) {
+        if (host.isOnEc2() && !conf.inherited().has("vip_method")) {
             notes.add(
                     "this host is on Amazon EC2, where an address can be moved only through the AWS API: choose a vip_method as described in docs/aws.md");
         }
@@ -70,6 +71,19 @@ record VipLines(Configuration conf, Host host, List<String> notes) {
                     "on",
                     "the address is removed whenever the container stops");
         }
+    }
+
+    /// Whether `setup` chooses the method `address`, or takes it from the cluster.
+    private boolean needsInterface() {
+        return conf.inherited().has("vip_method")
+                ? usesAddressMethod() && conf.text("vip_interface").isEmpty()
+                : conf.value("vip_method").isEmpty() && !hasWorkingCommands();
+    }
+
+    private boolean usesAddressMethod() {
+        return conf.text("vip_method")
+                .filter(methods -> methods.toLowerCase(Locale.ROOT).contains("address"))
+                .isPresent();
     }
 
     private boolean hasWorkingCommands() {

@@ -54,6 +54,7 @@ public final class HostChecks {
                         EncryptionCheck.of(settings, daemon),
                         HeartbeatsCheck.of(settings, daemon),
                         Check.of("delegate-ip", _ -> new DelegateIpCheck(settings, daemon).look()),
+                        ParametersCheck.of(settings, daemon),
                         WitnessCheck.of(settings),
                         Check.of("pause", _ -> PauseCheck.finding(daemon.status()).alone()),
                         Check.of("releases", _ -> new ReleasesCheck(subject, daemon).look()),

@@ -1,0 +1,143 @@
+package org.pgwatchdog.daemon.parameters;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.command.time.PeriodicWatch;
+import org.pgwatchdog.core.model.ClusterSnapshot;
+import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.core.model.NodeSnapshot;
+import org.pgwatchdog.daemon.failover.ManagedReplication;
+import org.pgwatchdog.daemon.failover.OrderJson;
+import org.pgwatchdog.daemon.failover.ReplicationWiring;
+import org.pgwatchdog.daemon.loop.CoreAnswers;
+import org.pgwatchdog.daemon.peer.PeerRequests;
+import org.pgwatchdog.database.ConfigurationFiles;
+import org.pgwatchdog.replication.rules.HostFinding;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Compares the cluster-wide parameters of this node with those of the others, and stores the cluster's values with each attached
+/// server of this host. Thread-safe; no public method blocks.
+public final class ParameterWatch implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ParameterWatch.class);
+    private static final Duration PERIOD = Duration.ofSeconds(3);
+
+    private final Supplier<WatchdogSettings> settings;
+    private final Supplier<CompletableFuture<ClusterSnapshot>> snapshot;
+    private final Optional<ManagedReplication> replication;
+    private final PeriodicWatch watch = new PeriodicWatch("parameters", this::check, PERIOD);
+    private final ParameterExchange exchange;
+    private ParameterComparison comparison = new ParameterComparison(Map.of(), -1);
+
+    /// The backends that were attached when the current values were stored.
+    private Set<Integer> storedFor = Set.of();
+
+    private volatile List<HostFinding> findings = List.of();
+    private volatile ParameterReport report = new ParameterReport(List.of(), List.of());
+
+    /// @param settings returns the settings in force
+    public ParameterWatch(
+            Supplier<WatchdogSettings> settings,
+            Supplier<CompletableFuture<ClusterSnapshot>> snapshot,
+            Optional<ManagedReplication> replication,
+            PeerRequests peers) {
+        this.settings = settings;
+        this.snapshot = snapshot;
+        this.replication = replication;
+        this.exchange =
+                new ParameterExchange(
+                        peers, () -> NodeParameters.of(settings.get()), watch::lookNow);
+    }
+
+    public void start() {
+        watch.runIf(settings.get().peers().protocol() == WatchdogSettings.Protocol.V4);
+    }
+
+    /// The findings about this node.
+    public List<HostFinding> findings() {
+        return findings;
+    }
+
+    public ParameterReport report() {
+        return report;
+    }
+
+    private void check() {
+        CoreAnswers.await(snapshot.get()).ifPresent(this::compare);
+        replication
+                .map(ManagedReplication::view)
+                .filter(view -> view.inTouch() && view.primary() >= 0)
+                .ifPresent(view -> store(view.attached()));
+    }
+
+    private void compare(ClusterSnapshot cluster) {
+        NodeParameters own = NodeParameters.of(settings.get());
+        List<NodeId> connected =
+                cluster.nodes().stream()
+                        .filter(node ->
+                                node.kind() == NodeSnapshot.Kind.PGWATCHDOG && node.reachable())
+                        .map(NodeSnapshot::id)
+                        .filter(id -> !id.equals(cluster.local()))
+                        .toList();
+        Map<Integer, NodeParameters> nodes = new HashMap<>(exchange.refresh(own, connected));
+        nodes.put(cluster.local().value(), own);
+        var next =
+                new ParameterComparison(
+                        nodes,
+                        preferred(cluster).map(NodeId::value).orElse(comparison.preferred()));
+        if (!next.equals(comparison)) {
+            comparison = next;
+            findings = next.findings(cluster.local().value());
+            report = next.report();
+            storedFor = Set.of();
+        }
+    }
+
+    /// The node on the primary's host, because that role changes least often; without `manage_replication`, the leader.
+    private Optional<NodeId> preferred(ClusterSnapshot cluster) {
+        if (replication.isEmpty()) {
+            return cluster.leader();
+        }
+        int primary = replication.get().view().primary();
+        return primary < 0
+                ? Optional.empty()
+                : replication.get().nodesBeside(primary).stream()
+                        .min(Comparator.comparingInt(NodeId::value));
+    }
+
+    /// The directory of a stopped server is left alone, because it may be in the middle of a repair.
+    private void store(Set<Integer> attached) {
+        if (attached.equals(storedFor) || comparison.nodes().isEmpty()) {
+            return;
+        }
+        String text = OrderJson.text(comparison.forNewHost()) + "\n";
+        try {
+            for (var server : ReplicationWiring.serversOf(settings.get()).entrySet()) {
+                if (attached.contains(server.getKey())) {
+                    if (!Files.exists(server.getValue().data().path().resolve("postmaster.pid"))) {
+                        return;
+                    }
+                    new ConfigurationFiles(server.getValue()).store(NodeParameters.FILE, text);
+                }
+            }
+            storedFor = attached;
+        } catch (IOException e) {
+            LOG.debug("could not store {}; trying again: {}", NodeParameters.FILE, e.toString());
+        }
+    }
+
+    @Override
+    public void close() {
+        watch.close();
+    }
+}
