@@ -222,7 +222,7 @@ function showFailover(forecast) {
   const line = $("failover");
   line.hidden = !forecast;
   if (!forecast) return;
-  const loss = forecast.synchronous ? "no acknowledged commit" : `up to ${bytes(forecast.lossBytes)} of WAL`;
+  const loss = forecast.synchronous ? "no acknowledged commit" : `recent commits (now ${bytes(forecast.lossBytes)} of WAL)`;
   line.replaceChildren(forecast.ready
     ? el("span", "", `Failover: ready. PostgreSQL ${forecast.successor} would be promoted; ${loss} would be lost.`)
     : forecast.verdict === "unknown" ? el("span", "warn", "Failover: unknown: ", word(forecast.obstacle), ".")

@@ -400,7 +400,7 @@ final class StatusText {
             String loss =
                     forecast.synchronous()
                             ? "no acknowledged commit"
-                            : "up to " + bytes(forecast.lossBytes()) + " of WAL";
+                            : "recent commits (now " + bytes(forecast.lossBytes()) + " of WAL)";
             // This line is at most a few characters too long, and scripts can match it if it is
             // whole.
             text.append(

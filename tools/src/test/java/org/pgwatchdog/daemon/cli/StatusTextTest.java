@@ -366,7 +366,7 @@ class StatusTextTest {
                 .endsWith(
                         """
                         0   db:5432     up      primary  2         writes       -    -
-                        Failover: ready. Backend 1 would be promoted; up to 0 B of WAL would be lost.\
+                        Failover: ready. Backend 1 would be promoted; recent commits (now 0 B of WAL) would be lost.\
                         """);
         assertThat(
                         withFailover(
