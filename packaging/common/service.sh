@@ -119,3 +119,17 @@ say_how_to_go_back() {
         fi
     done
 }
+
+# Deletes the files that only pgwatchdog reads. PostgreSQL or Pgpool-II may need any other file in that directory.
+purge_configuration() {
+    for name in pgwatchdog.conf pgpool.conf pgpool_node_id environment authkey wd_authkey pcppass role_password; do
+        rm -f "/etc/pgwatchdog/$name"
+    done
+    rmdir /etc/pgwatchdog 2>/dev/null || :
+    say_what_postgresql_needs
+}
+
+say_what_postgresql_needs() {
+    [ -e /etc/pgwatchdog/postgresql-server.crt ] || return 0
+    echo "/etc/pgwatchdog/postgresql-server.crt and its key were kept. PostgreSQL cannot start without them while ssl_cert_file and ssl_key_file name them."
+}

@@ -62,6 +62,7 @@ if [ "$1" -eq 0 ]; then
     free_postgresql
     [ ! -d /run/systemd/system ] || systemctl daemon-reload || :
     say_how_to_go_back
+    say_what_postgresql_needs
 fi
 exit 0
 
