@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.pgwatchdog.database.LocalServer;
 
 /// The settings of Pgpool-II with which a new cluster behaves for an application like a single PostgreSQL server. A parameter
@@ -94,6 +95,25 @@ final class ClientDefaults {
         } catch (IOException _) {
             return MAX_CONNECTIONS_DEFAULT;
         }
+    }
+
+    /// Checks the certificate of an earlier run. It is generated again only if it was deleted, because clients may trust it.
+    ///
+    /// @return a note if it lacks one of these names
+    Optional<String> reviewCertificate(List<String> names) {
+        if (!conf.poolValue("ssl_cert").equals(Optional.of(request.inHost(certificate())))
+                || !conf.poolValue("ssl_key").equals(Optional.of(request.inHost(key())))) {
+            return Optional.empty();
+        }
+        writesCertificate = request.editsPool() && Files.notExists(certificate());
+        return names.stream()
+                .filter(name -> !writesCertificate && !ServerCertificate.names(certificate(), name))
+                .findFirst()
+                .map(name ->
+                        certificate()
+                                + " does not name "
+                                + name
+                                + ", and is kept because clients may trust it. If clients of Pgpool-II verify that name, delete the file and run setup --edit-pgpool");
     }
 
     /// The files that the lines refer to.

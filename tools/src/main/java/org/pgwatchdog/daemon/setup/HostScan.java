@@ -223,7 +223,7 @@ final class HostScan {
         }
     }
 
-    private static List<Path> list(Path directory, String glob) {
+    static List<Path> list(Path directory, String glob) {
         List<Path> found = new ArrayList<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, glob)) {
             entries.forEach(found::add);

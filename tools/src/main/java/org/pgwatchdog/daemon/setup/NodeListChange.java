@@ -185,6 +185,18 @@ record NodeListChange(List<String> before, List<String> after, Optional<Status> 
         }
     }
 
+    /// What `setup` leaves of a host that is no longer in the list.
+    Optional<String> leftovers() {
+        return before.stream()
+                .filter(host -> !after.contains(host))
+                .findFirst()
+                .map(host ->
+                        "the rules for "
+                                + host
+                                + " in pg_hba.conf are kept; remove them yourself"
+                                + PAGE);
+    }
+
     /// Whether the daemon is running with the requested list.
     boolean isInEffect() {
         return status.isPresent() && before.equals(after);

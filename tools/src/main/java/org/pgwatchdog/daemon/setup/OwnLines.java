@@ -43,15 +43,25 @@ record OwnLines(Configuration conf, OwnFile own) {
         for (int id = 0; id < asked.size(); id++) {
             String host = asked.get(id);
             own.require("hostname" + id, host, "node " + id + ", as --nodes says");
-            own.require("wd_port" + id, "9000", "");
+            own.require("wd_port" + id, ownPort("wd_port", id, "9000"), "");
             own.require("pgpool_port" + id, port, "");
-            own.require("heartbeat_hostname" + id, host, "");
-            own.require("heartbeat_port" + id, "9694", "");
+            own.put(
+                    "heartbeat_hostname" + id,
+                    host,
+                    "",
+                    !conf.ownValue("hostname" + id).equals(Optional.of(host)));
+            own.require("heartbeat_port" + id, ownPort("heartbeat_port", id, "9694"), "");
         }
-        for (int id = asked.size(); conf.text("hostname" + id).isPresent(); id++) {
-            own.require("hostname" + id, "", "--nodes has no node " + id + " any more");
+        if (asked.size() < configured.size()) {
+            throw new SetupRefusal(
+                    "--nodes cannot remove a host; see \"Remove a host\" in hosts.md");
         }
         return asked;
+    }
+
+    /// The port that the operator has chosen for this node, or else for node 0.
+    private String ownPort(String name, int id, String usual) {
+        return conf.ownValue(name + id).or(() -> conf.ownValue(name + 0)).orElse(usual);
     }
 
     /// Moves pgpool's failover commands to pgwatchdog's file. pgpool's own file calls the hook instead, and pgwatchdog

@@ -248,6 +248,9 @@ final class PostgresChanges {
                             + request.primary().orElseThrow()
                             + ". Name this host with --primary, or stop the server and empty its data directory");
         }
+        if (!copied) {
+            noteKeptRole(backend, isStandby || server.data().isMarkedStandby());
+        }
         List<Prerequisites.Lack> lacks = lacks(needs, copied);
         report.addAll(clients.addTo(lacks, needs, backend, server));
         CopiedConfiguration adopted =
@@ -315,6 +318,15 @@ final class PostgresChanges {
         }
         if (copied || has(lacks, Prerequisites.Place.SETTING_AT_START)) {
             planRestart(server, isPrimary);
+        }
+    }
+
+    private void noteKeptRole(int backend, boolean isStandby) throws SetupRefusal {
+        if (request.primary().isPresent() && isToBeCopied(backend) != isStandby) {
+            report.add(
+                    "note: --primary changes no server that is already set up, so this one remains "
+                            + (isStandby ? "a standby" : "a primary")
+                            + ". To move the primary, use pgwatchdog database switchover");
         }
     }
 

@@ -1,15 +1,9 @@
 package org.pgwatchdog.daemon.setup;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +15,7 @@ import org.pgwatchdog.replication.Prerequisites.Place;
 /// What a PostgreSQL server needs for the clients of `primary_ip`: it must listen on that address, and its certificate must name it.
 ///
 /// `setup` replaces only the placeholder certificate of Debian's package and its own. It keeps the new one outside the data
-/// directory, which a base backup replaces.
+/// directory, which a base backup replaces. A purge of the package must leave it in place.
 final class PrimaryAddressChanges {
     private static final String SETTINGS =
             """
@@ -30,9 +24,6 @@ final class PrimaryAddressChanges {
             """;
 
     private static final String PLACEHOLDER = "/etc/ssl/certs/ssl-cert-snakeoil.pem";
-
-    /// The type of an IP address among the alternative names of a certificate.
-    private static final Integer IP_ADDRESS = 7;
 
     private final String address;
     private final Path certificate;
@@ -71,7 +62,7 @@ final class PrimaryAddressChanges {
         }
         boolean hasTls = "on".equals(settings.get("ssl"));
         Path used = server.data().path().resolve(settings.getOrDefault("ssl_cert_file", ""));
-        if (hasTls && namesAddress(used)) {
+        if (hasTls && ServerCertificate.names(used, address)) {
             return;
         }
         if (hasTls && !used.equals(certificate) && !used.toString().equals(PLACEHOLDER)) {
@@ -103,7 +94,7 @@ final class PrimaryAddressChanges {
     }
 
     private void planCertificate(String host, String owner) throws IOException {
-        if (namesAddress(certificate) && Files.exists(key)) {
+        if (ServerCertificate.names(certificate, address) && Files.exists(key)) {
             return;
         }
         ServerCertificate made = ServerCertificate.generate("PostgreSQL", List.of(host, address));
@@ -112,23 +103,6 @@ final class PrimaryAddressChanges {
         report.add(
                 certificate
                         + ": a self-signed TLS certificate for PostgreSQL, with its key beside it");
-    }
-
-    /// A file that cannot be read names nothing.
-    private boolean namesAddress(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            var read =
-                    (X509Certificate)
-                            CertificateFactory.getInstance("X.509").generateCertificate(in);
-            Collection<List<?>> names = read.getSubjectAlternativeNames();
-            return names != null
-                    && names.stream()
-                            .filter(name -> IP_ADDRESS.equals(name.getFirst()))
-                            .map(name -> InetAddress.ofLiteral(String.valueOf(name.get(1))))
-                            .anyMatch(InetAddress.ofLiteral(address)::equals);
-        } catch (IOException | CertificateException | IllegalArgumentException _) {
-            return false;
-        }
     }
 
     /// The lines for postgresql.conf.

@@ -54,7 +54,8 @@ final class ReplicationLines {
                 && conf.text("backend_hostname1").isEmpty();
     }
 
-    void addTo(OwnFile own, List<String> nodes) throws SetupRefusal, IOException {
+    void addTo(OwnFile own, List<String> nodes, List<String> notes)
+            throws SetupRefusal, IOException {
         if (request.replication().wanted()) {
             own.require(
                     "manage_replication",
@@ -74,13 +75,8 @@ final class ReplicationLines {
         } else {
             refuseOptionsOfANewCluster();
             dataDirectories(own);
-            boolean grows =
-                    NodeListChange.appliesTo(conf, request)
-                            && request.nodes().size() > conf.nodes().size();
-            if (grows && !conf.text(SynchronousSetting.NAME).map(PgpoolConf::isOff).orElse(true)) {
-                synchronousCount(own, request.nodes().size());
-            }
         }
+        new SynchronousLines(conf, request, nodes.size(), notes).addTo(own, isNew());
         roles.addTo(own, forPool, isNew());
     }
 
@@ -138,7 +134,7 @@ final class ReplicationLines {
                     "the primary leaves a host that cannot serve clients");
         }
         clients.choose(found.getFirst());
-        synchronous(own, nodes);
+
         if (conf.writtenValue("bridge_mode").isEmpty() && mode().equals("managed")) {
             own.add(
                     "bridge_mode",
@@ -204,34 +200,6 @@ final class ReplicationLines {
             throw new SetupRefusal(
                     "--load-balance does not change an existing cluster; set load_balance_mode = on in "
                             + conf.poolFile());
-        }
-    }
-
-    private void synchronous(OwnFile own, List<String> nodes) {
-        boolean hasThirdVote =
-                nodes.size() >= SynchronousSetting.NODES_MIN || WitnessLines.isThere(conf, request);
-        if (request.replication().asynchronous()) {
-            own.require(SynchronousSetting.NAME, "off", "as --asynchronous says");
-        } else if (hasThirdVote && conf.value(SynchronousSetting.NAME).isEmpty()) {
-            own.add(
-                    SynchronousSetting.NAME,
-                    "on",
-                    "no automatic failover loses an acknowledged commit");
-        }
-        if (!request.replication().asynchronous()
-                && !conf.text(SynchronousSetting.NAME).map(PgpoolConf::isOff).orElse(false)) {
-            synchronousCount(own, nodes.size());
-        }
-    }
-
-    /// Enough standbys must confirm each commit for it to survive every failure that leaves a quorum.
-    private void synchronousCount(OwnFile own, int backends) {
-        int count = (backends - 1) / 2;
-        if (count > 1 && conf.value(SynchronousSetting.COUNT).isEmpty()) {
-            own.add(
-                    SynchronousSetting.COUNT,
-                    Integer.toString(count),
-                    "a failover is still possible after the loss of this many hosts");
         }
     }
 

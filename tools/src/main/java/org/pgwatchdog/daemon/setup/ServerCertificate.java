@@ -2,13 +2,18 @@ package org.pgwatchdog.daemon.setup;
 
 import io.netty.util.NetUtil;
 import java.io.IOException;
+import java.io.InputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.SecureRandom;
 import java.security.Signature;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,6 +68,24 @@ record ServerCertificate(String certificate, String key) {
                     pem("PRIVATE KEY", pair.getPrivate().getEncoded()));
         } catch (GeneralSecurityException e) {
             throw new IOException("could not generate a TLS certificate: " + e.getMessage(), e);
+        }
+    }
+
+    /// Whether the certificate in this file has this host name or IP address. A file that cannot be read names nothing.
+    static boolean names(Path file, String wanted) {
+        try (InputStream in = Files.newInputStream(file)) {
+            var read =
+                    (X509Certificate)
+                            CertificateFactory.getInstance("X.509").generateCertificate(in);
+            var names = read.getSubjectAlternativeNames();
+            GeneralName expected = name(wanted);
+            return names != null
+                    && names.stream()
+                            .filter(one -> one.getFirst().equals(expected.getTagNo()))
+                            .map(one -> name(String.valueOf(one.get(1))))
+                            .anyMatch(expected::equals);
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException _) {
+            return false;
         }
     }
 

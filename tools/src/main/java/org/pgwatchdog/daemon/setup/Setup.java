@@ -47,6 +47,14 @@ public final class Setup {
     private Optional<NodeListChange> listChange = Optional.empty();
     private boolean changesUnits;
     private boolean poolIsReady;
+    private boolean poolListensEverywhere;
+
+    /// A plan whose ports and addresses have yet to be checked.
+    private record Draft(SetupPlan plan, ConflictCheck check) {
+        SetupPlan checked() throws SetupRefusal, IOException {
+            return check.applyTo(plan);
+        }
+    }
 
     /// @param reader the user as whom the plan is made; empty if the process has not switched
     private Setup(
@@ -89,7 +97,8 @@ public final class Setup {
         if (!host.startsServices()) {
             // In a container the daemon runs as this command does.
             return new Setup(request, host, poolFile, Optional.empty(), InheritedParameters.NONE)
-                    .plan();
+                    .plan()
+                    .checked();
         }
         ServiceUser service = serviceUser(PoolFile.runningWith(poolFile, request, host));
         Delegates delegates = Delegates.of(service);
@@ -104,6 +113,7 @@ public final class Setup {
                         () ->
                                 new Setup(request, host, poolFile, reader, InheritedParameters.NONE)
                                         .plan())
+                .checked()
                 .delegatedTo(delegates);
     }
 
@@ -113,7 +123,7 @@ public final class Setup {
                 .orElse(ServiceUser.PACKAGED);
     }
 
-    private SetupPlan plan() throws SetupRefusal, IOException {
+    private Draft plan() throws SetupRefusal, IOException {
         OwnFile own = new OwnFile(conf);
         OwnLines lines = new OwnLines(conf, own);
         List<String> nodes = lines.nodes(request.nodes());
@@ -130,7 +140,7 @@ public final class Setup {
         lines.commands();
         new WitnessLines(conf, request, notes).addTo(own);
         ReplicationLines replication = new ReplicationLines(conf, host, request, roles);
-        replication.addTo(own, nodes);
+        replication.addTo(own, nodes, notes);
         if (replication.isNew()
                 && key.value().isPresent()
                 && !conf.isLegacy()
@@ -187,7 +197,7 @@ public final class Setup {
     }
 
     /// Finds the primary, and then plans as if `--primary` had named its host.
-    private SetupPlan join(List<String> nodes, OwnNode node) throws SetupRefusal, IOException {
+    private Draft join(List<String> nodes, OwnNode node) throws SetupRefusal, IOException {
         if (request.generatesKey() || roles.logins().isEmpty() || !request.isForThisHost()) {
             throw new SetupRefusal(
                     "--join logs in to the running cluster, so it needs the cluster's key (--authkey) and cannot be"
@@ -287,7 +297,7 @@ public final class Setup {
         return login;
     }
 
-    private SetupPlan finish(SettingsResult.Loaded result, PoolAccess rules, String verdict)
+    private Draft finish(SettingsResult.Loaded result, PoolAccess rules, String verdict)
             throws SetupRefusal, IOException {
         PostgresChanges postgres =
                 new PostgresChanges(result.settings(), request, conf, roles, rules);
@@ -304,6 +314,7 @@ public final class Setup {
             notes.add(unit + " does not start at boot until you run: systemctl enable " + unit);
         }
         notes.addAll(host.ignoredPools());
+        listChange.flatMap(NodeListChange::leftovers).ifPresent(notes::add);
         notes.forEach(note -> report.add("note: " + note));
         result.warnings().forEach(warning -> report.add("warning: " + warning));
         key.warning().ifPresent(warning -> report.add("warning: " + warning));
@@ -321,10 +332,12 @@ public final class Setup {
                 file -> actions.add(() -> DurableFiles.delete(file) ? "removed: " + file : ""));
         actions.add(SetupPlan.Action.telling(key::announcement));
         var plan = new SetupPlan(report, due, actions, next(postgres, result.settings(), due));
-        return !plan.changesHost() && isInService(postgres, result.settings())
-                ? plan.withNext(
-                        "nothing, because nothing was changed. If an earlier run printed a command, make sure that you have run it")
-                : plan;
+        return new Draft(
+                !plan.changesHost() && isInService(postgres, result.settings())
+                        ? plan.withNext(
+                                "nothing, because nothing was changed. If an earlier run printed a command, make sure that you have run it")
+                        : plan,
+                new ConflictCheck(request, host, conf, result.settings(), poolListensEverywhere));
     }
 
     /// Whether the services run and start at boot, and none of them is known to need a restart.
@@ -351,12 +364,13 @@ public final class Setup {
 
     private void clientFiles(ClientDefaults clients, String name, WatchdogSettings settings)
             throws IOException {
+        List<String> names =
+                Stream.of(Optional.of(name), settings.vip().delegateIp(), settings.primaryIp())
+                        .flatMap(Optional::stream)
+                        .toList();
+        clients.reviewCertificate(names).ifPresent(notes::add);
         report.addAll(clients.report());
         if (request.editsPool()) {
-            List<String> names =
-                    Stream.of(Optional.of(name), settings.vip().delegateIp(), settings.primaryIp())
-                            .flatMap(Optional::stream)
-                            .toList();
             files.addAll(clients.files(names, secret()));
         }
     }
@@ -436,6 +450,10 @@ public final class Setup {
 
     private void key(OwnFile own) {
         key.addTo(own, secret()).ifPresent(files::add);
+        if (key.isReplaced() && conf.managesReplication() && !roles.followsNewKey()) {
+            notes.add(
+                    "the roles and passwords that were derived from the previous key are kept. setup replaces them only if the key is changed together with --edit-pgpool --edit-postgresql");
+        }
         if (key.value().isEmpty()) {
             notes.add(
                     "there is no wd_authkey: any host that can reach the watchdog port can join the cluster. To set a key, stop all nodes, including built-in watchdogs, and run setup with the same --authkey KEY on each");
@@ -486,6 +504,7 @@ public final class Setup {
                 host.isOnEc2()
                         || vip.methods().stream().anyMatch(WatchdogSettings.VipMethod::isAws);
         if (vip.delegateIp().isPresent() && changes.openTo(vip.delegateIp().get(), isTranslated)) {
+            poolListensEverywhere = true;
             notes.add(
                     "with the previous listen_addresses, Pgpool-II refuses the clients of the virtual IP. With '*', it listens on all networks of this host, so restrict access with pool_hba.conf and a firewall");
         }

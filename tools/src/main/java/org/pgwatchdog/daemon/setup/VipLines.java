@@ -36,6 +36,9 @@ record VipLines(Configuration conf, Host host, List<String> notes) {
             return;
         }
         if (!needsInterface()) {
+            if (asked.isPresent() && !asked.equals(conf.text("delegate_ip"))) {
+                followChange(own, asked.get());
+            }
             return;
         }
         InetAddress address = address("virtual IP", vip.get());
@@ -70,6 +73,37 @@ record VipLines(Configuration conf, Host host, List<String> notes) {
                     "vip_bound_to_process",
                     "on",
                     "the address is removed whenever the container stops");
+        }
+    }
+
+    /// Updates the interface for another virtual IP, and names the operator's commands that contain the previous one.
+    private void followChange(OwnFile own, String vip) throws SetupRefusal {
+        if (usesAddressMethod()) {
+            InetAddress address = address("virtual IP", vip);
+            List<String> devices =
+                    host.networks().stream()
+                            .filter(one -> one.contains(address))
+                            .map(Network::device)
+                            .toList();
+            if (devices.isEmpty()) {
+                notes.add(vip + " is in no network of this host, so vip_interface is kept");
+            } else if (conf.text("vip_interface").filter(devices::contains).isEmpty()) {
+                own.require(
+                        "vip_interface", devices.getFirst(), "the device in the network of " + vip);
+            }
+        }
+        for (String key :
+                List.of(
+                        "if_up_cmd",
+                        "if_down_cmd",
+                        "arping_cmd",
+                        "wd_escalation_command",
+                        "wd_de_escalation_command")) {
+            conf.text("delegate_ip")
+                    .filter(conf.text(key).orElse("")::contains)
+                    .ifPresent(old ->
+                            notes.add(
+                                    key + " is kept, but contains the previous virtual IP " + old));
         }
     }
 

@@ -24,6 +24,12 @@ record WitnessLines(Configuration conf, SetupRequest request, List<String> notes
         String store = request.witnessStore().get();
         own.require(WitnessSettings.KEY, store, "the third vote, as --witness says");
         if (store.isEmpty()) {
+            if (conf.text(WitnessSettings.KEY).isPresent()) {
+                notes.add(
+                        "primary_fencing, replication_synchronous and "
+                                + HALF_VOTES
+                                + " are kept. Without a third vote, review them; see two-hosts.md");
+            }
             return;
         }
         if (conf.text(HALF_VOTES).isPresent()) {

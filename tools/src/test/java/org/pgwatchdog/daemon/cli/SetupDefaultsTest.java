@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -17,6 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What `setup` chooses for a new cluster, and only for a new one.
 @Tag("slow")
@@ -204,6 +207,95 @@ class SetupDefaultsTest {
         setup(0, TWO, PRIMARY);
 
         assertThat(own).content().doesNotContain("replication_synchronous");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--witness=/mnt/votes", THREE})
+    void thirdVoteMakesTheClusterSynchronous(String option) throws IOException {
+        assertThat(setup(0, TWO, PRIMARY)).contains("stays off", "a third node or --witness");
+
+        assertThat(setup(0, option, "--edit-postgresql")).doesNotContain("stays off");
+
+        assertThat(own).content().contains("replication_synchronous = on");
+        Files.writeString(own, Files.readString(own).replace("replication_synchronous = on", ""));
+        assertThat(setup(0, option))
+                .as("an unchanged option after an upgrade")
+                .contains("stays off")
+                .doesNotContain("written:");
+    }
+
+    @Test
+    void thirdVoteRespectsTheOptionAsynchronous() {
+        setup(0, TWO, PRIMARY, "--asynchronous");
+
+        assertThat(setup(0, "--witness=/mnt/votes")).contains("replication_synchronous stays off");
+        assertThat(setup(0, "--witness=")).contains("Without a third vote");
+    }
+
+    @Test
+    void changedListUpdatesTheCountAndKeepsChosenPorts() throws IOException {
+        String six = THREE + ",192.0.2.11,192.0.2.12,192.0.2.13";
+        write("etc/pgwatchdog/pgwatchdog.conf", "wd_port0 = 9100\n");
+        setup(0, six, PRIMARY);
+
+        setup(0, six + ",192.0.2.14", "--edit-postgresql");
+
+        assertThat(own)
+                .content()
+                .contains("replication_synchronous_count = 3", "wd_port6 = 9100")
+                .doesNotContain("9000");
+        assertThat(setup(2, six)).contains("cannot remove a host");
+        assertThat(setup(0, six + ",192.0.2.15", "--edit-postgresql"))
+                .contains("192.0.2.14 in pg_hba.conf are kept");
+    }
+
+    @Test
+    void certificateFollowsAnotherVirtualIpOnlyIfItIsDeleted() throws IOException {
+        setup(0, THREE, PRIMARY, "--vip=192.0.2.10");
+
+        assertThat(setup(0, "--vip=2001:db8::10"))
+                .contains("does not name 2001:db8::10", "vip_interface is kept");
+        Files.delete(pool.resolveSibling("pgpool-server.crt"));
+        assertThat(setup(0)).contains("a self-signed TLS certificate");
+        assertThat(setup(0)).doesNotContain("does not name", "written:");
+    }
+
+    @Test
+    void portOfAnotherProgramStopsOnlyTheFirstRun() throws IOException {
+        write(
+                "proc/net/tcp",
+                "   0: 00000000:270F 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4711 1\n");
+        Path name = write("proc/50/comm", "haproxy\n");
+        Files.createSymbolicLink(
+                Files.createDirectory(name.resolveSibling("fd")).resolve("3"),
+                Path.of("socket:[4711]"));
+        String conflict = "TCP 9999 (port in pgpool.conf) is in use by haproxy (process 50)";
+
+        assertThat(setup(2, THREE, PRIMARY)).contains(conflict);
+        assertThat(own).doesNotExist();
+        Files.writeString(name, "pgpool\n");
+        assertThat(setup(0, THREE, PRIMARY)).doesNotContain("in use");
+        Files.writeString(name, "haproxy\n");
+        assertThat(setup(0, THREE, PRIMARY)).contains("warning: " + conflict);
+    }
+
+    @Test
+    void purgeDeletesOnlyTheFilesOfPgwatchdog() throws Exception {
+        setup(0, THREE, PRIMARY);
+        List<String> needed =
+                List.of("postgresql-server.crt", "postgresql-server.key", "if_cmd.sh");
+        for (String name : needed) {
+            write("etc/pgwatchdog/" + name, "");
+        }
+        String script =
+                Files.readString(Path.of("../packaging/common/service.sh"))
+                        .replace("/etc/pg", root + "/etc/pg");
+
+        Process shell = new ProcessBuilder("sh", "-ec", script + "purge_configuration").start();
+
+        assertThat(shell.getInputStream()).asString(StandardCharsets.UTF_8).contains("were kept");
+        assertThat(shell.waitFor()).isZero();
+        assertThat(own.getParent().toFile().list()).containsExactlyInAnyOrderElementsOf(needed);
     }
 
     @Test

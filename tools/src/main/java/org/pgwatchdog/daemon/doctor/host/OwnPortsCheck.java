@@ -13,25 +13,20 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.pgwatchdog.bridge.conf.Endpoint;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
+import org.pgwatchdog.daemon.client.NodePort;
 import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 
 /// `own-ports`: the ports that this node listens on are free, or its own daemon uses them.
 record OwnPortsCheck(WatchdogSettings settings, WrittenNames names, DaemonView daemon) {
-    /// @param isNeeded whether the daemon does not start without it
-    private record Port(
-            String key, String protocol, Optional<String> host, int number, boolean isNeeded) {
-        String text() {
-            return protocol + " " + number + " (" + key + ")";
-        }
-    }
-
     List<CheckFinding> look() {
-        List<Port> ports = ports();
-        String all = String.join(", ", ports.stream().map(Port::text).toList());
+        List<NodePort> ports =
+                NodePort.ofDaemon(settings, names.ownWdPort(), names.ownHeartbeatPort());
+        String all = String.join(", ", ports.stream().map(NodePort::text).toList());
         String needed =
-                String.join(", ", ports.stream().filter(Port::isNeeded).map(Port::text).toList());
+                String.join(
+                        ", ",
+                        ports.stream().filter(NodePort::isNeeded).map(NodePort::text).toList());
         return switch (daemon.state()) {
             case RUNS -> ok("the running daemon listens on " + needed).alone();
             case FORBIDDEN ->
@@ -46,7 +41,7 @@ record OwnPortsCheck(WatchdogSettings settings, WrittenNames names, DaemonView d
                             .alone();
             case ABSENT -> {
                 var findings = new ArrayList<CheckFinding>();
-                for (Port port : ports) {
+                for (NodePort port : ports) {
                     taken(port).ifPresent(findings::add);
                 }
                 yield okIfNone(findings, "free: " + all);
@@ -54,48 +49,7 @@ record OwnPortsCheck(WatchdogSettings settings, WrittenNames names, DaemonView d
         };
     }
 
-    private List<Port> ports() {
-        var ports = new ArrayList<Port>();
-        ports.add(
-                new Port(
-                        names.ownWdPort(),
-                        "TCP",
-                        settings.peers().listenAddress(),
-                        settings.peers().listenPort(),
-                        true));
-        settings.control().httpListen().ifPresent(at -> ports.add(listening("http_listen", at)));
-        settings.control()
-                .leaderListen()
-                .ifPresent(at -> ports.add(listening("leader_listen", at)));
-        settings.databaseCheckListen()
-                .ifPresent(at -> ports.add(listening("database_check_listen", at)));
-        settings.bridge()
-                .pcpListen()
-                .ifPresent(at -> ports.add(listening("bridge_pcp_listen", at)));
-        if (settings.lifecheck().method() == WatchdogSettings.LifecheckMethod.HEARTBEAT) {
-            for (var listener : settings.heartbeat().listeners()) {
-                ports.add(
-                        new Port(
-                                names.ownHeartbeatPort(),
-                                "UDP",
-                                listener.address(),
-                                settings.heartbeat().port(),
-                                true));
-            }
-        }
-        return ports;
-    }
-
-    private static Port listening(String key, Endpoint at) {
-        return new Port(
-                key,
-                "TCP",
-                Optional.of(at.host()).filter(host -> !host.equals("*")),
-                at.port(),
-                false);
-    }
-
-    private static Optional<CheckFinding> taken(Port port) {
+    private static Optional<CheckFinding> taken(NodePort port) {
         InetSocketAddress address =
                 port.host()
                         .map(host -> new InetSocketAddress(host, port.number()))
