@@ -14,6 +14,7 @@ import org.pgwatchdog.awsstandin.fault.FaultEffect.Fail;
 import org.pgwatchdog.awsstandin.fault.FaultMatch;
 import org.pgwatchdog.itest.aws.AwsIds;
 import org.pgwatchdog.itest.cluster.ClusterNode;
+import org.pgwatchdog.itest.cluster.JavaNode;
 import org.pgwatchdog.itest.cluster.Measurements;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Layout;
@@ -113,6 +114,35 @@ class AwsRouteTableIT extends AwsScenario {
         vpc.heal();
         leader.start();
         formerLeaderIsStandbyAgain();
+    }
+
+    /// The leader checks its interface once a minute. The standby node with the same problem may not have noticed it by then.
+    @Test
+    void aLeaderWhoseInterfaceDropsPacketsHandsOverToTheOnlyFitNode() {
+        JavaNode fit = (JavaNode) others.getLast();
+        List<ClusterNode> unfit = List.of(leader, others.getFirst());
+        try {
+            unfit.forEach(node -> vpc.byHand().sourceDestCheck(node.id(), true));
+            Await.untilSparingly(
+                    "the outage in the status",
+                    Duration.ofMinutes(2),
+                    () ->
+                            fit.http("/metrics").orElse("").contains("pgwatchdog_clients_served 0")
+                                    ? Optional.empty()
+                                    : Optional.of("not shown"));
+            Await.untilSparingly(
+                    "the handover",
+                    Duration.ofMinutes(1),
+                    () -> leadsElsewhere(AwsIds.CLIENT_TABLE, fit));
+            assertThat(cluster.awaitOneCluster(cluster.timings().recovery())).isEqualTo(fit);
+            clientsReach(fit);
+            assertThat(fit.command("switchover", "--to", String.valueOf(leader.id())).errors())
+                    .contains("is not fit to lead", "source/destination check");
+        } finally {
+            unfit.forEach(node -> vpc.byHand().sourceDestCheck(node.id(), false));
+        }
+        fit.command("switchover", "--to", String.valueOf(leader.id())).orThrow();
+        clientsReach(leader);
     }
 
     /// The leader's change is on its way when another takes over, and AWS carries it out after that. (There

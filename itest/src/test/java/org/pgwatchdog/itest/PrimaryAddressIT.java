@@ -2,6 +2,8 @@ package org.pgwatchdog.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -252,6 +254,77 @@ class PrimaryAddressIT {
 
         Await.untilTrue("the removal", PROMPTLY, () -> !watch.holders().contains(primary));
         awaitAddressAt(soleHolder("the primary address", watch::holders));
+    }
+
+    @Test
+    @Order(8)
+    void virtualIpLeavesAHostThatThePrimaryRefuses() {
+        cluster.backends().forEach(id -> cluster.sh(id, "systemctl start pgpool2"));
+        int primary = cluster.primary();
+        cluster.awaitCluster(primary);
+        int refused = othersThan(primary).getFirst();
+        String move = "pgwatchdog switchover --to " + refused + " 2>&1 || true";
+        cluster.await(
+                "the leader",
+                () -> Optional.of(cluster.sh(leader(), move)).filter(_ -> leader() != refused));
+
+        editRules(
+                primary,
+                "1i host all all " + cluster.network().host(refused).address() + "/32 reject");
+
+        cluster.awaitStatus(status -> status.contains("NOT SERVED: the primary refuses"));
+        cluster.await("another leader", () -> problemUnless(leader() != refused, true));
+        awaitServerAt(cluster.network().vip(), 9999, primary);
+        cluster.await(
+                "the refusal of a move back",
+                () ->
+                        Optional.of(cluster.sh(leader(), move))
+                                .filter(text ->
+                                        !text.contains("not fit to lead: the primary refuses")));
+        var nodes =
+                JsonParser.parseString(cluster.sh(primary, "pgwatchdog status --json"))
+                        .getAsJsonObject()
+                        .getAsJsonArray("nodes");
+        assertThat(nodes)
+                .map(JsonElement::getAsJsonObject)
+                .filteredOn(node -> node.get("id").getAsInt() == refused)
+                .map(node -> node.get("priority").getAsInt())
+                .containsExactly(0);
+        editRules(primary, "1d");
+    }
+
+    @Test
+    @Order(9)
+    void primaryLeavesAHostThatHasLostTheInterfaceOfItsAddress() {
+        int old = cluster.primary();
+        observeWithout(old);
+        cluster.sh(
+                old,
+                """
+                systemctl stop pgpool2
+                ip link add spare up type veth peer name spare-peer
+                ip link set spare-peer up
+                echo "vip_interface = 'spare'" >>/etc/pgwatchdog/pgwatchdog.conf
+                """);
+        cluster.await("another leader", () -> problemUnless(leader() != old, true));
+        cluster.type(0, "pgwatchdog maintenance on");
+        cluster.type(old, "systemctl restart pgwatchdog");
+        cluster.awaitStatus(status -> status.contains(ADDRESS + "  on node " + old));
+
+        cluster.sh(old, "ip link delete spare");
+
+        cluster.awaitStatus(
+                status -> status.contains("clients NOT SERVED: node " + old + " lacks"));
+        assertThat(metrics(leader())).contains("pgwatchdog_primary_address_outage 1\n");
+        cluster.type(0, "pgwatchdog maintenance off");
+        awaitAddressAtSuccessorOf(old);
+        assertThat(cluster.sh(old, "pgwatchdog events"))
+                .contains("automatic switchover to backend");
+    }
+
+    private void editRules(int id, String edit) {
+        cluster.sh(id, "sed -i '" + edit + "' /etc/postgresql/*/main/pg_hba.conf");
+        cluster.sql(id, "SELECT pg_reload_conf()");
     }
 
     /// The table of `docs/clients.md`. Both addresses are tried at the same time.

@@ -7,6 +7,7 @@ import org.pgwatchdog.awsstandin.AwsStandIn;
 import org.pgwatchdog.awsstandin.world.AddressRules;
 import org.pgwatchdog.awsstandin.world.Cidr;
 import org.pgwatchdog.awsstandin.world.ElasticIp;
+import org.pgwatchdog.awsstandin.world.InstanceRules;
 import org.pgwatchdog.awsstandin.world.InstanceState;
 import org.pgwatchdog.awsstandin.world.RecordSet;
 import org.pgwatchdog.awsstandin.world.Route;
@@ -35,6 +36,12 @@ public final class ByHand {
     public void blackhole(String table) {
         api.instance(AwsIds.GHOST, InstanceState.STOPPED);
         lead(table, AwsIds.GHOST_INTERFACE);
+    }
+
+    /// Turns the source/destination check of a host on or off.
+    public void sourceDestCheck(int host, boolean on) {
+        api.change(
+                world -> InstanceRules.sourceDestCheck(world, AwsIds.networkInterface(host), on));
     }
 
     /// Deletes a table's route.
