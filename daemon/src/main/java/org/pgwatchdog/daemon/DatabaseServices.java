@@ -217,6 +217,9 @@ final class DatabaseServices implements AutoCloseable {
         addresses.put(
                 Role.LEADER, new RoleNode.Address(watches.drift(), vip::isHeld, Optional::empty));
         primaryAddress.ifPresent(one -> addresses.put(Role.PRIMARY, one.condition()));
+        readiness.contribute(() ->
+                parameters.outage(
+                        () -> vip.isHeld() && watches.reachability().view().isMissedByPeers()));
         return new RoleWatch(
                 new RoleNode(
                         node.options(),

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.pgwatchdog.replication.fitness.FindingKind;
@@ -84,6 +85,18 @@ record ParameterComparison(Map<Integer, NodeParameters> nodes, int preferred) {
         return causes.entrySet().stream()
                 .map(one -> one.getKey().onHost(one.getValue(), ParameterDifference.REMEDY))
                 .toList();
+    }
+
+    /// Why this node would not move the virtual IP in AWS as the cluster does; empty if it would.
+    Optional<String> wrongMethod(int node) {
+        return differences().stream()
+                .filter(one ->
+                        one.node() == node
+                                && one.isAboutMethod()
+                                && one.kinds(clusterValues())
+                                        .contains(FindingKind.VIP_PARAMETER_DIFFERS))
+                .map(ParameterDifference::cause)
+                .findFirst();
     }
 
     ParameterReport report() {

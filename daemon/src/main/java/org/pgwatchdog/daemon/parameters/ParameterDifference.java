@@ -60,10 +60,14 @@ record ParameterDifference(
         return kinds;
     }
 
+    boolean isAboutMethod() {
+        return BOTH_ADDRESSES.contains(name);
+    }
+
     /// Whether the cluster has this address, and the node lacks a part of what assigns it. An additional address, method or route
     /// table harms no client.
     private boolean breaks(Set<String> address, Map<String, String> cluster) {
-        return (address.contains(name) || BOTH_ADDRESSES.contains(name))
+        return (address.contains(name) || isAboutMethod())
                 && address.stream().anyMatch(key -> !cluster.getOrDefault(key, "").isEmpty())
                 && !parts(value).containsAll(parts(expected));
     }

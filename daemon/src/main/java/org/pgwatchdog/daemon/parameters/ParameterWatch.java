@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.time.PeriodicWatch;
 import org.pgwatchdog.core.model.ClusterSnapshot;
@@ -22,6 +24,7 @@ import org.pgwatchdog.daemon.failover.ReplicationWiring;
 import org.pgwatchdog.daemon.loop.CoreAnswers;
 import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.database.ConfigurationFiles;
+import org.pgwatchdog.replication.fitness.FindingKind;
 import org.pgwatchdog.replication.rules.HostFinding;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +46,7 @@ public final class ParameterWatch implements AutoCloseable {
     private Set<Integer> storedFor = Set.of();
 
     private volatile List<HostFinding> findings = List.of();
+    private volatile Optional<String> wrongMethod = Optional.empty();
     private volatile ParameterReport report = new ParameterReport(List.of(), List.of());
 
     /// @param settings returns the settings in force
@@ -66,6 +70,21 @@ public final class ParameterWatch implements AutoCloseable {
     /// The findings about this node.
     public List<HostFinding> findings() {
         return findings;
+    }
+
+    /// The finding that makes a leader hand over, for example after an election that preceded the first comparison. A different
+    /// method alone is not enough, because the old one still works during a rolling change.
+    ///
+    /// @param isUnreachable whether this node holds the virtual IP, and no other node reaches it
+    public List<HostFinding> outage(BooleanSupplier isUnreachable) {
+        return wrongMethod
+                .filter(_ -> isUnreachable.getAsBoolean())
+                .map(cause ->
+                        FindingKind.VIP_BLOCKED.onHost(
+                                "no other node reaches the virtual IP, and " + cause,
+                                ParameterDifference.REMEDY))
+                .stream()
+                .toList();
     }
 
     public ParameterReport report() {
@@ -97,10 +116,29 @@ public final class ParameterWatch implements AutoCloseable {
                         preferred(cluster).map(NodeId::value).orElse(comparison.preferred()));
         if (!next.equals(comparison)) {
             comparison = next;
-            findings = next.findings(cluster.local().value());
+            findings =
+                    next.findings(cluster.local().value()).stream()
+                            .flatMap(this::forLocalBackends)
+                            .toList();
+            wrongMethod = next.wrongMethod(cluster.local().value());
             report = next.report();
             storedFor = Set.of();
         }
+    }
+
+    /// An earlier release would apply a finding about promotion to every standby if it named no backend.
+    private Stream<HostFinding> forLocalBackends(HostFinding finding) {
+        if (finding.step() != HostFinding.Step.PROMOTE) {
+            return Stream.of(finding);
+        }
+        return replication.stream()
+                .flatMap(managed -> managed.servers().stream())
+                .map(server ->
+                        finding.kind()
+                                .onBackend(
+                                        server.backend(),
+                                        finding.trouble().cause(),
+                                        finding.trouble().remedy()));
     }
 
     /// The node on the primary's host, because that role changes least often; without `manage_replication`, the leader.

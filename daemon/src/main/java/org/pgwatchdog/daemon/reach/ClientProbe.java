@@ -48,7 +48,7 @@ public final class ClientProbe {
                                 .inState()
                                 .compareTo(settings.vip().checkInterval().multipliedBy(3))
                         > 0;
-        if (vip.held() && settled && !isInAws(settings) && isMissedByPeers(vip)) {
+        if (vip.held() && settled && !isInAws(settings) && vip.reach().isMissedByPeers()) {
             return () -> ClientService.notServed(UNREACHABLE);
         }
         Optional<String> reason =
@@ -83,11 +83,6 @@ public final class ClientProbe {
         return settings.vip().methods().stream().anyMatch(WatchdogSettings.VipMethod::isAws);
     }
 
-    private static boolean isMissedByPeers(VipReport vip) {
-        var reports = vip.reach().peers().values();
-        return !reports.isEmpty() && reports.stream().noneMatch(ReachReport.Peer::ok);
-    }
-
     private static Optional<String> obstacleIn(WatchdogSettings settings, Login login) {
         BridgeSettings bridge = settings.bridge();
         if (!hasAddress(settings)) {
@@ -106,7 +101,7 @@ public final class ClientProbe {
         if (!isOnThisHost(vip.address())) {
             return Optional.of("the virtual IP is not an address of this host; ask another node");
         }
-        return isMissedByPeers(vip) ? Optional.of(UNREACHABLE) : Optional.empty();
+        return vip.reach().isMissedByPeers() ? Optional.of(UNREACHABLE) : Optional.empty();
     }
 
     private static Optional<String> obstacleElsewhere(WatchdogSettings settings, VipReport vip) {

@@ -40,6 +40,11 @@ public record ReachReport(
         this(vip, zone, outside, peers, List.of());
     }
 
+    /// Whether peers have tested the virtual IP, and none of them reaches it.
+    public boolean isMissedByPeers() {
+        return !peers.isEmpty() && peers.values().stream().noneMatch(Peer::ok);
+    }
+
     /// A peer's report on whether it reaches pgpool through the virtual IP.
     ///
     /// @param ok false after several failed attempts

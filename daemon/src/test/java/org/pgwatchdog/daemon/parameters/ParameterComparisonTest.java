@@ -19,6 +19,7 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.peer.ScriptedChannel;
 import org.pgwatchdog.replication.fitness.FindingKind;
+import org.pgwatchdog.replication.fitness.Role;
 import org.pgwatchdog.replication.rules.HostFinding;
 
 class ParameterComparisonTest {
@@ -73,6 +74,12 @@ class ParameterComparisonTest {
                                 .collect(Collectors.joining(" ")))
                 .isEqualTo(kinds);
         assertThat(comparison.report().findings()).isEqualTo(comparison.findings(0));
+        assertThat(Role.values())
+                .as("a rolling change moves no role")
+                .allMatch(role -> role.outage(comparison.findings(0)).isEmpty());
+        assertThat(comparison.wrongMethod(0).isPresent())
+                .as("both addresses are affected")
+                .isEqualTo(comparison.findings(0).size() == 2);
         assertThat(comparison.forNewHost().values()).isEqualTo(node("").values());
     }
 
