@@ -121,6 +121,9 @@ class TrainingServers {
         private final DataInputStream in;
         private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
+        /// The queries of this session's prepared statements, by name.
+        private final Map<String, String> prepared = new ConcurrentHashMap<>();
+
         Messages(Socket socket) throws IOException {
             this.socket = socket;
             this.in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
@@ -238,6 +241,12 @@ class TrainingServers {
                 client.add('I');
             } else if (query.startsWith("SET ")) {
                 client.add('C', "SET");
+            } else if (query.startsWith("PREPARE ")) {
+                String[] words = query.split(" ", 4);
+                client.prepared.put(words[1], words[3]);
+                client.add('C', "PREPARE");
+            } else if (query.startsWith("EXECUTE ")) {
+                answer(client, client.prepared.get(query.substring("EXECUTE ".length())));
             } else {
                 new Answers(host).rows(query).ifPresentOrElse(rows -> send(client, rows), () -> {
                     System.out.println("unknown query: " + query);

@@ -54,6 +54,7 @@ final class Sql implements AutoCloseable {
     private final Semaphore turn = new Semaphore(1, true);
     private final Map<Login, LoginLine> lines = new ConcurrentHashMap<>();
     private volatile @Nullable PgSession session;
+    private volatile RepeatedQueries repeated = new RepeatedQueries();
     private volatile TimeLimit life = new TimeLimit(SessionLimits.LIFE_MAX);
 
     /// @param logins the ways to log in, the best first
@@ -155,9 +156,10 @@ final class Sql implements AutoCloseable {
         boolean usable = false;
         try {
             if (isNew) {
+                repeated = new RepeatedQueries();
                 SessionSettings.ADMINISTRATION.applyTo(open, keeps ? PATIENCE : QUICK);
             }
-            List<List<String>> rows = wanted.spent() ? null : open.ask(query, limit);
+            List<List<String>> rows = wanted.spent() ? null : repeated.ask(open, query, limit);
             usable = keeps;
             if (rows == null) {
                 throw SessionException.late(limit);
