@@ -23,6 +23,7 @@ import org.pgwatchdog.command.CommandLine;
 import org.pgwatchdog.command.CommandOutcome;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.files.FileMetadata;
+import org.pgwatchdog.command.progress.ChildProcesses;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.progress.ProcessActivity;
 import org.pgwatchdog.command.time.TimeLimit;
@@ -212,7 +213,7 @@ final class DetachedProgram {
         Watch watch = new Watch(shell, step, check);
         step.watch(() ->
                 ProcessHandle.of(watch.pid).stream()
-                        .flatMap(ProcessHandle::children)
+                        .flatMap(ChildProcesses::of)
                         .mapToLong(program -> activity.of(program.pid(), shell.messages()))
                         .sum());
         boolean ended;

@@ -3,6 +3,7 @@ package org.pgwatchdog.database;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.pgwatchdog.command.progress.ChildProcesses;
 import org.pgwatchdog.command.progress.ProcessActivity;
 
 /// Measures the work of a server that is shutting down. Later children of the postmaster do not count, because it starts one for
@@ -20,7 +21,7 @@ final class ShutdownActivity {
         children =
                 new ArrayList<>(
                         ProcessHandle.of(postmaster.pid()).stream()
-                                .flatMap(ProcessHandle::children)
+                                .flatMap(ChildProcesses::of)
                                 .toList());
         writers =
                 children.stream()

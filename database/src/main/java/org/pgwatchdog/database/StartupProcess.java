@@ -2,6 +2,7 @@ package org.pgwatchdog.database;
 
 import java.time.Duration;
 import java.time.Instant;
+import org.pgwatchdog.command.progress.ChildProcesses;
 
 /// What the process that replays WAL on a standby waits for, as far as `/proc` shows it.
 final class StartupProcess {
@@ -11,7 +12,7 @@ final class StartupProcess {
     /// and killing the command would shut the server down.
     static boolean waitsForCommand(ProcessHandle startup, Duration limit) {
         Instant threshold = Instant.now().minus(limit);
-        return startup.children()
+        return ChildProcesses.of(startup)
                 .flatMap(command -> command.info().startInstant().stream())
                 .anyMatch(start -> start.isBefore(threshold));
     }

@@ -52,7 +52,7 @@ public final class ProcessActivity {
     public static long ofTree(long pid) {
         return of(pid)
                 + ProcessHandle.of(pid).stream()
-                        .flatMap(ProcessHandle::descendants)
+                        .flatMap(ChildProcesses::descendantsOf)
                         .mapToLong(child -> of(child.pid()))
                         .sum();
     }
