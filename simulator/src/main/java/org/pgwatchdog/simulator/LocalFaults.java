@@ -130,6 +130,11 @@ final class LocalFaults {
                 prng.chance(Ratio.percent(50))
                         ? Optional.of(prng.pick(cluster.hosts))
                         : Optional.empty();
+        switchOver(leader, life, to);
+    }
+
+    /// @param to the wanted successor; empty for the best standby
+    void switchOver(SimHost leader, NodeLife life, Optional<SimHost> to) {
         long client = ++lastClient;
         cluster.trace.note(
                 leader,

@@ -189,6 +189,11 @@ public final class CoreCluster {
         public void handOver() {
             cluster.localFaults.switchOver(host);
         }
+
+        /// Asks this leader to hand over to that node.
+        public void handOverTo(int node) {
+            cluster.localFaults.switchOver(host, life(), Optional.of(cluster.host(node)));
+        }
     }
 
     /// Switches a host on if necessary, and starts its process after a moment.

@@ -66,7 +66,7 @@ final class Checker {
     private final Map<Integer, Long> recordedAt = new TreeMap<>();
 
     private final long[] unwellAt;
-    private final long[] slotsFitAt;
+    private final SlotChecker slots;
 
     /// The latest primary of the cluster.
     private Branch current;
@@ -89,7 +89,7 @@ final class Checker {
         this.world = world;
         this.current = first;
         this.unwellAt = new long[world.plan.size()];
-        this.slotsFitAt = new long[world.plan.size()];
+        this.slots = new SlotChecker(world);
         branches.add(first);
     }
 
@@ -373,19 +373,7 @@ final class Checker {
             if (detached != null && now - detached > LOOK && detached - unwellAt[id] > RETURN) {
                 leftOut.add(id);
             }
-            boolean fit = true;
-            for (Map.Entry<Integer, Long> slot : database.slots.entrySet()) {
-                fit &=
-                        database.end - slot.getValue() <= Plan.SLOT_LIMIT
-                                || world.databases.get(slot.getKey()).streamsFrom(id);
-            }
-            if (fit || !inTouch || !database.answers()) {
-                slotsFitAt[id] = now;
-            } else if (now - slotsFitAt[id] > 40_000) {
-                throw new Complaint(
-                        SLOT_GROWS,
-                        "on backend " + id + ", at record " + database.end + ": " + database.slots);
-            }
+            slots.check(database, inTouch);
         }
     }
 

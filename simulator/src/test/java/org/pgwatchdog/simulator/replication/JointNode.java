@@ -22,6 +22,7 @@ final class JointNode {
     final SimDaemon daemon;
     final CoreCluster.Node core;
     final SimBridgedPool bridge;
+    final SimRoles roles;
     private final World world;
     private final SimFencedDatabase database;
 
@@ -39,10 +40,16 @@ final class JointNode {
         this.database =
                 new SimFencedDatabase(
                         world, daemon, core, fence, () -> bridge.serverDied(daemon.host.id));
+        this.roles = new SimRoles(world, this);
     }
 
     void tick() {
         database.look();
+    }
+
+    /// Has this leader move the primary to a standby that has passed the checks.
+    void switchOver(int successor) {
+        daemon.leader.switchOver(successor, then -> bridge.switchOver(successor, then));
     }
 
     void carryOut(Effect effect) {

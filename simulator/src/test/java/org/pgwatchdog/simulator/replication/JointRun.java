@@ -90,7 +90,43 @@ final class JointRun {
         }
     }
 
-    private void awaitRecovery(String when) {
+    SimHost leader() {
+        return cluster.leader().orElseThrow().host;
+    }
+
+    /// Waits until clients are served without interruption. Unlike after random faults, no waiting for an absent host is excused.
+    void awaitService(String promise, long limit) {
+        long start = world.now();
+        for (long outageAt = start; world.now() - outageAt < STABLE; pass(STEP)) {
+            Optional<String> outage = outage();
+            outageAt = outage.isPresent() ? world.now() : outageAt;
+            if (outageAt - start > limit) {
+                throw new Checker.Complaint(promise, outage.orElseThrow());
+            }
+        }
+    }
+
+    /// Why clients cannot commit; empty if they can.
+    private Optional<String> outage() {
+        int primary = cluster.primary();
+        if (cluster.leader().isEmpty()) {
+            return Optional.of("no leader has a majority");
+        }
+        if (primary < 0 || world.now() - world.checker.acknowledgedAt() > 2 * STEP) {
+            return Optional.of(
+                    "no commit is acknowledged: " + cluster.leader().orElseThrow().leader.vacancy);
+        }
+        if (!world.databases.get(primary).isPrimary()
+                || cluster.pools.get(leader().id).primary != primary) {
+            return Optional.of("the leader's Pgpool-II does not use the primary");
+        }
+        return leader().defects.servesAsLeader()
+                        && world.hosts.get(primary).defects.servesAsPrimary()
+                ? Optional.empty()
+                : Optional.of("the host of the leader or of the primary has a defect");
+    }
+
+    void awaitRecovery(String when) {
         long start = world.now();
         long unwellAt = start;
         while (world.now() - unwellAt < STABLE) {
@@ -109,7 +145,7 @@ final class JointRun {
 
     /// Whether the host that is off is ahead according to the witness store, or may have the only readable copy of a commit.
     /// After a restore, the cluster may also have to wait for an operator.
-    private boolean mustWait() {
+    boolean mustWait() {
         return world.checker.mustWaitAfterRestore()
                 || cluster.cores.witness().ahead().filter(node -> isOff(node.value())).isPresent()
                 || world.checker

@@ -1,6 +1,7 @@
 package org.pgwatchdog.simulator.replication;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +56,12 @@ final class JointWatchdogs implements Watchdogs {
                 .filter(node -> node.daemon.equals(daemon));
     }
 
-    private Optional<JointNode> leadingNode() {
+    /// The daemons that are running.
+    Collection<JointNode> nodes() {
+        return nodes.values();
+    }
+
+    Optional<JointNode> leadingNode() {
         return nodes.values().stream()
                 .filter(node -> node.leads() && !node.daemon.host.isFrozen())
                 .max(Comparator.comparingLong(node -> node.core.state().term()));

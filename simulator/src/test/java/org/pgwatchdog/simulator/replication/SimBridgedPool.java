@@ -137,6 +137,11 @@ final class SimBridgedPool {
                         lastCaller, request, byOperator ? "an operator" : "manage_replication"));
     }
 
+    void switchOver(int successor, Consumer<Boolean> then) {
+        callers.put(++lastCaller, then);
+        offer(new BridgeEvent.SwitchoverWanted(lastCaller, successor));
+    }
+
     private void note(BackendStatuses known) {
         if (!statuses.equals(Optional.of(known))) {
             statuses = Optional.of(known);

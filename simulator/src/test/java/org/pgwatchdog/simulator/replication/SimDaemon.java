@@ -7,6 +7,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.pgwatchdog.replication.Order;
 import org.pgwatchdog.replication.rules.ClusterRecord;
+import org.pgwatchdog.replication.rules.Evidence;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Report.Receiver;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -24,6 +25,9 @@ final class SimDaemon {
     private final World world;
 
     Report lastPrimary = Report.of(-1, State.UNKNOWN);
+
+    /// The findings that it has last collected.
+    Evidence evidence = Evidence.NONE;
 
     /// When the report of the primary was made.
     private long lastPrimaryAt = -1;
@@ -56,6 +60,7 @@ final class SimDaemon {
         this.synchronous =
                 keeper.filter(_ -> world.plan.isManaged())
                         .map(_ -> new SimSynchronousKeeper(world, this));
+        keeper.ifPresent(_ -> after(0, new SimSlotKeeper(world, this)::round));
     }
 
     /// Has the keepers look now, because the backend status has changed.
@@ -111,7 +116,7 @@ final class SimDaemon {
                     if (!over[0]) {
                         over[0] = true;
                         reply.ifPresent(this::note);
-                        then.accept(reply);
+                        then.accept(reply.map(this::withFindings));
                     }
                 };
         after(
@@ -150,6 +155,12 @@ final class SimDaemon {
                         actor.carryOut(order, reply);
                     }
                 });
+    }
+
+    private Report withFindings(Report report) {
+        return world.hasFindings && world.mutant != Mutant.PROMOTES_WITHOUT_FINDINGS
+                ? evidence.mark(report)
+                : report;
     }
 
     private void note(Report report) {
@@ -195,6 +206,10 @@ final class SimDaemon {
             return;
         }
         failoverOrders += here ? 1 : 0;
+        if (database.host.defects.has(Defect.DISK_FULL)) {
+            done.accept(false);
+            return;
+        }
         if (here
                 && !changing
                 && order.kind() == Order.Kind.PROMOTE

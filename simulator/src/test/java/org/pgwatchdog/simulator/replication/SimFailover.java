@@ -75,6 +75,13 @@ final class SimFailover {
         return this;
     }
 
+    /// Makes it a switchover.
+    SimFailover planned() {
+        succession.planned();
+        unbounded.planned();
+        return this;
+    }
+
     /// The new primary; negative until there is one.
     int primary() {
         return primary;

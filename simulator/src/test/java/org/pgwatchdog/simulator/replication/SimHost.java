@@ -7,6 +7,7 @@ import org.pgwatchdog.replication.rules.RecordCopy;
 /// One host: its power, its network and its daemon. A host beyond the size of the plan has no database. Times are milliseconds.
 final class SimHost {
     final int id;
+    final SimDefects defects;
     private final World world;
 
     boolean powered = true;
@@ -43,6 +44,7 @@ final class SimHost {
     SimHost(World world, int id) {
         this.world = world;
         this.id = id;
+        this.defects = new SimDefects(world, id);
         this.separatedUntil = new long[world.plan.hosts()];
     }
 

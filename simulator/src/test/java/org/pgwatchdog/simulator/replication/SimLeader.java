@@ -17,6 +17,8 @@ final class SimLeader {
     private final World world;
     private final SimDaemon daemon;
     private boolean replacing;
+    private boolean switching;
+    private int switchedTo = -1;
     private int lost = -1;
     private List<State> states = List.of();
     private long statesSince;
@@ -38,12 +40,41 @@ final class SimLeader {
         if (replacing) {
             daemon.after(100, () -> failOver(old, successor, then));
         } else {
+            SimFailover failover = failover(old, successor, false);
+            boolean planned = switching && old != switchedTo;
             replace(
-                    failover(old, successor, false).inAHurry(),
+                    planned ? failover.planned() : failover.inAHurry(),
                     old,
                     25_000,
-                    () -> then.accept(vacancy.isEmpty()));
+                    () -> {
+                        if (planned && vacancy.isEmpty() && failover.primary() != old) {
+                            switchedTo = failover.primary();
+                        }
+                        then.accept(vacancy.isEmpty());
+                    });
         }
+    }
+
+    /// Carries out a switchover and waits for the former primary to follow, as `Switchover` does.
+    ///
+    /// @param request passes the switchover to the bridge, which tells its argument the result
+    void switchOver(int successor, Consumer<Consumer<Boolean>> request) {
+        int old = daemon.host.view().primary();
+        if (switching || old < 0) {
+            return;
+        }
+        switching = true;
+        world.log("leader " + daemon.host.id + " switches over to backend " + successor);
+        request.accept(done ->
+                daemon.await(
+                        done ? 20_000 : 0,
+                        () ->
+                                daemon.host.view().isAttached(old)
+                                        && world.databases.get(old).streamsFrom(successor),
+                        _ -> {
+                            switching = false;
+                            switchedTo = -1;
+                        }));
     }
 
     /// Stores in the record whether an operator has detached this standby.
@@ -140,8 +171,8 @@ final class SimLeader {
                 daemon.look(view.primary(), _ -> {});
             }
             then.accept(false);
-        } else if (replacing || view.primary() < 0) {
-            then.accept(!replacing);
+        } else if (replacing || switching || view.primary() < 0) {
+            then.accept(!replacing && !switching);
         } else {
             daemon.look(
                     view.primary(),

@@ -23,7 +23,7 @@ import org.pgwatchdog.replication.rules.WalHistory;
 /// A model of one PostgreSQL server: its log, its receiver, its slots, and the clients that commit on it. Positions count records.
 final class SimPostgres {
     /// How much log it keeps behind a checkpoint without a slot.
-    private static final long KEPT = 150;
+    static final long KEPT = 150;
 
     /// How many clients may wait for a confirmation.
     private static final long CLIENTS = 20;
@@ -107,7 +107,7 @@ final class SimPostgres {
     private boolean wroteItsWal;
     private boolean usesSlot;
     private boolean streaming;
-    private long checkpoint = end;
+    long checkpoint = end;
 
     /// The highest timeline of which it has a history file.
     int newestKnown = 1;

@@ -11,12 +11,11 @@ import org.pgwatchdog.replication.rules.Rehearsal;
 import org.pgwatchdog.replication.rules.Report;
 import org.pgwatchdog.replication.rules.Report.State;
 import org.pgwatchdog.replication.rules.Rollback;
-import org.pgwatchdog.replication.rules.Slots;
 import org.pgwatchdog.replication.rules.Trouble;
 import org.pgwatchdog.replication.rules.Upkeep;
 import org.pgwatchdog.replication.rules.WalHistory;
 
-/// Runs the real [Upkeep] and [Slots] for one database, as `StandbySupervisor` and `StandbyActions` do.
+/// Runs the real [Upkeep] for one database, as `StandbySupervisor` and `StandbyActions` do.
 final class SimStandbySupervisor {
     private static final Trouble FAILED =
             new Trouble(Trouble.Code.STEP_FAILED, "a step has failed", "");
@@ -157,7 +156,7 @@ final class SimStandbySupervisor {
             alertUntil = world.now() + 10_000;
         }
         if (step == Upkeep.Step.REST) {
-            tidySlots(view, own);
+
             rest();
             return;
         }
@@ -183,17 +182,6 @@ final class SimStandbySupervisor {
 
     private void rest() {
         roundAt = world.now() + (world.now() < alertUntil ? 250 : 2000);
-    }
-
-    private void tidySlots(ClusterView view, Report own) {
-        if (view.inTouch()
-                && own.answers()
-                && !Slots.areStillNeeded(own, view)
-                && !database.slots.isEmpty()
-                && world.mutant != Mutant.KEEPS_ALL_SLOTS) {
-            List<String> surplus = world.slots.surplus(own, Long.MAX_VALUE);
-            database.slots.keySet().removeIf(id -> surplus.contains(Slots.of(id)));
-        }
     }
 
     private void take(Upkeep.Step step, Report own, Consumer<Trouble> end) {
@@ -329,7 +317,7 @@ final class SimStandbySupervisor {
     }
 
     private void unlessOutdated(Consumer<Trouble> end, Runnable change) {
-        if (daemon.changing) {
+        if (daemon.changing || daemon.host.defects.has(Defect.DISK_FULL)) {
             end.accept(FAILED);
         } else if (daemon.failoverOrders == failoverOrders) {
             change.run();

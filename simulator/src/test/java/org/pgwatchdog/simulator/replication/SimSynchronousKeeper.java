@@ -88,6 +88,7 @@ final class SimSynchronousKeeper {
         if (world.mutant != Mutant.WRITES_THE_RECORD_WITHOUT_COMPARISON) {
             current.noteCopy(daemon.host.copy.record());
         }
+        current.evidenceIs(daemon.evidence);
         Step step = current.next(now, view, own);
         SenderCheck senders = current.senders();
         world.checker.reported(database.id, senders.warning());

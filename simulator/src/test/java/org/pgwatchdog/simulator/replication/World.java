@@ -27,6 +27,12 @@ final class World {
     /// `bridge_primary_only`; set before the run begins.
     boolean primaryOnly;
 
+    /// `replication_slots_on_standbys`; set before the run begins.
+    boolean slotsOnStandbys;
+
+    /// Whether the daemons check their hosts for [Defect]s; set before the run begins.
+    boolean hasFindings;
+
     final Mutant mutant;
     final String synchronousNames;
     final Slots slots;
@@ -54,6 +60,7 @@ final class World {
     /// @param seed a negative one is for a cluster with `replication_synchronous`
     World(long seed, Mutant mutant) {
         this(seed, mutant, seed < 0 ? Plan::drawManaged : Plan::draw);
+        slotsOnStandbys = seed % 2 != 0;
     }
 
     /// The world of a [JointRun].

@@ -1,0 +1,66 @@
+package org.pgwatchdog.simulator.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// One host loses power at any moment of a switchover from backend 0 to backend 1. The other two must continue without it, with all
+/// acknowledged commits. Times are milliseconds.
+@Tag("slow")
+final class SwitchoverSweepTest {
+    private static final long STEP = 100;
+
+    /// Long enough for the former primary to follow its successor.
+    private static final long LAST = 6000;
+
+    private static final long OUTAGE_MAX = 45_000;
+
+    /// How many runs each moment gets. The leader's host changes from run to run.
+    private static final int ROUNDS = Integer.getInteger("joint.sweeps", 1);
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void theOtherHostsContinue(int lost) {
+        List<String> failures = new ArrayList<>();
+        for (int round = 0; round < ROUNDS; round++) {
+            for (long step = 0; step <= LAST / STEP; step++) {
+                long seed = (round * 3L + lost) * 100 + step;
+                if (Long.getLong("joint.seed", seed) == seed) {
+                    play(seed, (int) (round + step) % 3, lost, step * STEP)
+                            .ifPresent(text -> failures.add("-Djoint.seed=" + seed + ": " + text));
+                }
+            }
+        }
+        assertThat(failures).isEmpty();
+    }
+
+    private static Optional<String> play(long seed, int leader, int lost, long delay) {
+        World world = new World(seed, Mutant.NONE, _ -> Plan.scripted(3));
+        JointRun run = new JointRun(world);
+        world.primaryOnly = seed % 2 == 1;
+        Optional<String> complaint =
+                run.run(() -> {
+                    if (run.leader().id != leader) {
+                        run.cluster.leadingNode().orElseThrow().core.handOverTo(leader);
+                        run.pass(3000);
+                    }
+                    assertThat(run.leader().id).isEqualTo(leader);
+                    run.cluster.leadingNode().orElseThrow().switchOver(1);
+                    run.pass(delay);
+                    world.log("FAULT host " + lost + " stays off");
+                    world.faults.powerOff(world.databases.get(lost));
+                    world.cluster.networkChanged();
+                    run.awaitService(Checker.NOT_WELL, OUTAGE_MAX);
+                    world.faults.powerOn(world.databases.get(lost));
+                });
+        if (Long.getLong("joint.seed") != null) {
+            world.story.forEach(System.out::println);
+        }
+        return complaint;
+    }
+}
