@@ -128,7 +128,10 @@ public final class RoleWatch implements AutoCloseable {
                                 RoleNode.primaryOf(cluster),
                                 automatic);
         LeaderChoice first = choice.apply(false);
-        return automatic || first.refusal().isEmpty() ? first : choice.apply(true);
+        // A busy node can miss the first question, but its priority shows that it may be unfit.
+        boolean doubtful =
+                first.refusal().isPresent() || nodes.stream().allMatch(one -> one.priority() == 0);
+        return doubtful && !automatic ? choice.apply(true) : first;
     }
 
     /// Asks the holder of a role why its address serves no client, and returns at once. The result blocks for half a second at most.
