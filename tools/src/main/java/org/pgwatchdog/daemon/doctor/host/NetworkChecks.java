@@ -91,7 +91,14 @@ record NetworkChecks(WatchdogSettings settings, SuspendedServers suspended) {
                 settings.bridge().backends().stream()
                         .filter(BridgeSettings.Backend::isUsed)
                         .toList(),
-                one -> suspended.finding(one.id()).orElseGet(() -> backend(one)));
+                one ->
+                        isLocal(one)
+                                ? suspended.finding(one.id()).orElseGet(() -> backend(one))
+                                : backend(one));
+    }
+
+    private boolean isLocal(BridgeSettings.Backend backend) {
+        return BackendHosts.nodesBeside(backend, settings).contains(settings.cluster().localId());
     }
 
     private CheckFinding backend(BridgeSettings.Backend backend) {
@@ -139,9 +146,8 @@ record NetworkChecks(WatchdogSettings settings, SuspendedServers suspended) {
                     "check which program listens on that port (ss -ltnp), and see the server log");
         }
         String silent = where + " accepts connections, but PostgreSQL does not answer";
-        boolean isLocal =
-                BackendHosts.nodesBeside(backend, settings).contains(settings.cluster().localId());
-        return !isLocal && (settings.bridge().primaryFencing() || settings.replication().managed())
+        return !isLocal(backend)
+                        && (settings.bridge().primaryFencing() || settings.replication().managed())
                 ? fail(
                         silent + ": fencing has suspended it, or it hangs",
                         "run pgwatchdog doctor on that host, which shows the cause")

@@ -38,7 +38,7 @@ class LocalServerChecksTest {
                     data.resolve("pg_hba.conf"),
                     "local all all trust\nhost all all 127.0.0.1/32 trust\n");
             Prerequisites needs =
-                    new LocalPrerequisites(settings(server))
+                    new LocalPrerequisites(settings(server, "127.0.1.1"))
                             .of(0, new LocalServer(0, data, directory));
             List<Prerequisites.Lack> lacks = needs.lacks(false);
             assertThat(lacks)
@@ -56,7 +56,7 @@ class LocalServerChecksTest {
     @Test
     void aSuspendedPrimaryIsNotSaidToHang() throws Exception {
         try (PostgresServer server = PostgresServer.startHere()) {
-            WatchdogSettings settings = settings(server);
+            WatchdogSettings settings = settings(server, "127.0.1.1");
             assertThat(new SuspendedServers(settings).finding(0)).isEmpty();
             signal(server, "STOP");
             try {
@@ -71,6 +71,13 @@ class LocalServerChecksTest {
                                     .contains("fencing suspends")
                                     .doesNotContain("hangs", "pg_ctl");
                         });
+                WatchdogSettings remote = settings(server, "127.0.0.1");
+                assertThat(
+                                new NetworkChecks(remote, new SuspendedServers(remote))
+                                        .backends()
+                                        .toString())
+                        .contains("fencing has suspended it, or it hangs")
+                        .doesNotContain("pg_ctl");
             } finally {
                 signal(server, "CONT");
             }
@@ -83,7 +90,7 @@ class LocalServerChecksTest {
         assertThat(new ProcessBuilder("kill", "-" + name, pid).start().waitFor()).isZero();
     }
 
-    private WatchdogSettings settings(PostgresServer server) throws Exception {
+    private WatchdogSettings settings(PostgresServer server, String backendHost) throws Exception {
         Path file =
                 Files.writeString(
                         directory.resolve("pgpool.conf"),
@@ -91,15 +98,21 @@ class LocalServerChecksTest {
                         hostname0 = '127.0.1.1'
                         wd_port0 = 9000
                         pgpool_port0 = 9999
+                        hostname1 = '127.0.0.1'
+                        wd_port1 = 9001
+                        pgpool_port1 = 9998
+                        hostname2 = '127.0.0.2'
+                        wd_port2 = 9002
+                        pgpool_port2 = 9997
                         wd_lifecheck_method = 'external'
                         backend_clustering_mode = 'streaming_replication'
-                        backend_hostname0 = '127.0.1.1'
+                        backend_hostname0 = '%s'
                         backend_port0 = %d
                         backend_data_directory0 = '%s'
                         sr_check_user = 'trusting'
                         primary_fencing = on
                         """
-                                .formatted(server.port(), server.dataDirectory()));
+                                .formatted(backendHost, server.port(), server.dataDirectory()));
         return switch (WatchdogSettings.load(List.of(file), OptionalInt.of(0))) {
             case SettingsResult.Loaded(var settings, _) -> settings;
             case SettingsResult.Invalid(var problems) ->
