@@ -78,11 +78,12 @@ final class HouseRulesTest {
     private static final String FIXED_TEXTS =
             """
             CrashRecovery FirewallCheck PgBasebackup PgRewind ProgramFailure RewindRefusal: the program runs in the C locale
+            ConfigurationFiles ScratchDirectory StartupChecks: the same, and postgres gets lc_messages=C
             CollectedLog StartupProbe: PostgreSQL translates neither its version nor process titles
             PoolEntrance: Pgpool-II has no translations, and no code for this error
             ErrorCodes Refusals Remedies SdkFaults ZoneJudge: the same holds for AWS and its SDK
             PrimaryHistory PromotionSummary: the events of earlier releases
-            OwnerText PoolRules RolePasswords ServerRules: the syntax of a file or record
+            Confidential OwnerText PoolRules RolePasswords ServerRules: the syntax of a file or record
             StatusAdvice: the names of commands
             """;
 
