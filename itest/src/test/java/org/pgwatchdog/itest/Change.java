@@ -52,13 +52,6 @@ final class Change {
         return outcome(harm);
     }
 
-    /// The prediction is "unknown". Either outcome is then correct, so only the recovery after the remedy is checked.
-    Change unknown(String obstacle) {
-        verdict = Prediction.UNKNOWN;
-        reason = obstacle;
-        return outcome(CatalogCluster::awaitPrimary);
-    }
-
     Change failure(Step... how) {
         failure = List.of(how);
         return this;

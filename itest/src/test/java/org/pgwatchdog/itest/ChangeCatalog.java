@@ -85,6 +85,13 @@ final class ChangeCatalog {
                         .outcome(promoted(OTHER_STANDBY), standbysFollow())
                         .undo(on(SUCCESSOR, "unconfigure")),
                 new Change(
+                                "successor-differs",
+                                on(SUCCESSOR, "configure \"timezone = 'Asia/Tokyo'\""))
+                        .warns("Asia/Tokyo")
+                        .failure(CRASH)
+                        .outcome(promoted(OTHER_STANDBY), standbysFollow())
+                        .undo(on(SUCCESSOR, "unconfigure")),
+                new Change(
                                 "standbys-read-only",
                                 on(STANDBYS, "configure 'default_transaction_read_only = on'"))
                         .notPossible(
@@ -181,8 +188,8 @@ final class ChangeCatalog {
                                 "one-certificate-expired",
                                 on(OTHER_STANDBY, "sign_certificate -1"),
                                 trust)
-                        .unknown("may become the leader.* expired on")
-                        .remedy(on(OTHER_STANDBY, "sign_certificate 365"), trust, standbysFollow()),
+                        .warns("certificate .* expired on")
+                        .undo(on(OTHER_STANDBY, "sign_certificate 365"), trust),
                 new Change("certificate-expired", on(STANDBYS, "sign_certificate -1"), trust)
                         .notPossible(
                                 "certificate .* expired on",
@@ -203,6 +210,17 @@ final class ChangeCatalog {
                                 whileStopped(OTHER_STANDBY, "pgwatchdog", "mount_volume $STATE"),
                                 on(OTHER_STANDBY, "fill_volume $STATE"))
                         .undo(whileStopped(OTHER_STANDBY, "pgwatchdog", "unmount_volume $STATE")),
+                new Change(
+                                "data-disk-full",
+                                whileStopped(SUCCESSOR, "$UNIT", "mount_volume $DATA"),
+                                CatalogCluster::awaitStreaming,
+                                on(SUCCESSOR, "fill_volume $DATA"))
+                        .warns("is on a full disk")
+                        .outcome(promoted(OTHER_STANDBY))
+                        .undo(
+                                on(SUCCESSOR, "rm $DATA/filler; mount -o remount,size=2g $DATA"),
+                                CatalogCluster::awaitStreaming,
+                                whileStopped(SUCCESSOR, "$UNIT", "unmount_volume $DATA")),
                 new Change(
                                 "wal-disk-full",
                                 whileStopped(SUCCESSOR, "$UNIT", "mount_volume $DATA/pg_wal"),

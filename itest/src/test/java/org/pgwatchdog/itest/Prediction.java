@@ -12,7 +12,6 @@ record Prediction(
         List<Warning> warnings) {
     static final String READY = "ready";
 
-    static final String UNKNOWN = "unknown";
     static final String NOT_POSSIBLE = "not-possible";
 
     record Warning(int backend, String code, String cause) {}
