@@ -1,6 +1,6 @@
-# Sourced by packaging/runtime: the training run, which writes the cache of classes. POSIX sh.
+# Sourced by packaging/runtime: the training run, which writes the caches of classes. POSIX sh.
 #
-# The cache contains only the classes and lambda expressions that one daemon, the trainee, has used. The trainee therefore
+# The daemon's cache contains only the classes and lambda expressions that one daemon, the trainee, has used. The trainee therefore
 # runs as node 1 of a managed cluster on loopback, with the primary on its host. Node 0 has the standby, and node 2 is a
 # witness. The trainee joins the cluster, becomes the leader when node 0 stops, and is then stopped itself.
 # common/TrainingServers.java stands in for PostgreSQL and Pgpool-II.
@@ -133,7 +133,22 @@ start_peer() {
     start_node "$1" "$jdk/bin/java" $helper_flags -Xbootclasspath/a:"$work/driver"
 }
 
-# Runs the cluster and writes the cache. $1 is "managed", or "plain" for a cluster without databases. If the function fails,
+# Records the classes that commands use when they query the trainee.
+record_commands() {
+    # shellcheck disable=SC2086
+    timeout -s KILL 180 "$package/runtime/bin/java" $daemon_flags -XX:-AOTRecordTraining -XX:AOTMode=record \
+        -XX:AOTConfiguration="$work/commands.aotconf" --enable-native-access=ALL-UNNAMED -cp "$package/lib/pgwatchdog-program.jar" \
+        org.pgwatchdog.daemon.cli.CommandTraining -f "$work/n1/pgwatchdog.conf" --node-id 1 </dev/null >"$work/commands.log" 2>&1
+}
+
+write_commands_cache() {
+    # shellcheck disable=SC2086
+    "$package/runtime/bin/java" $daemon_flags -XX:-AOTRecordTraining -XX:AOTMode=create -XX:AOTConfiguration="$work/commands.aotconf" \
+        -XX:AOTCache="$package/lib/commands.aot" --enable-native-access=ALL-UNNAMED -cp "$package/lib/pgwatchdog-program.jar" \
+        >>"$work/commands.log" 2>&1
+}
+
+# Runs the cluster and writes the daemon's cache. $1 is "managed", or "plain" for a cluster without databases. If the function fails,
 # problem has the reason.
 run_cluster() {
     problem="there are no free ports"
@@ -164,6 +179,8 @@ run_cluster() {
     [ "$1" = plain ] || wait_for_line "$work/n1/pgwatchdog-events-$((port + 1)).jsonl" PRIMARY_IP_ASSIGNED "$trainee" 30 \
         || warn "the trainee did not assign the primary address, so the cache may be incomplete; see $work"
     sleep 2
+    problem="the commands could not be recorded"
+    record_commands || return 1
     kill "$first" || true
     problem="the trainee did not become the leader"
     wait_for_line "$work/n1/log" 'to \[LEADER]' "$trainee" 60 || return 1
@@ -178,7 +195,7 @@ run_cluster() {
     [ -s "$package/lib/pgwatchdog.aot" ]
 }
 
-# Writes the cache. If the managed cluster fails, a cluster without databases is used instead, because a daemon with an
+# Writes both caches. If the managed cluster fails, a cluster without databases is used instead, because a daemon with an
 # incomplete cache only starts more slowly.
 train() {
     make_network
@@ -191,4 +208,5 @@ train() {
         run_cluster plain || fail "$problem; see $work"
     fi
     end_started
+    write_commands_cache || fail "no cache was written for the commands; see $work/commands.log"
 }

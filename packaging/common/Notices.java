@@ -168,7 +168,8 @@ class Notices {
                         ? "  Licence:\n\n" + Files.readString(licence).indent(4) + "\n"
                         : "  Licence: its sources state none.\n\n");
         out.append("The package contains these works of others. The texts that came with them are in notices/ beside\n");
-        out.append("this file; components.cdx.json lists them for programs (CycloneDX).\n\n");
+        out.append("this file; components.cdx.json lists them for programs (CycloneDX).\n");
+        out.append("The class files of picocli have been converted to a newer format.\n\n");
         out.append("OpenJDK ").append(java).append(", built by ").append(maker).append('\n');
         out.append("  Copyright (c) 1993, ").append(year).append(" Oracle and/or its affiliates, and others\n");
         out.append("  Licence: GPL-2.0-only WITH Classpath-exception-2.0; texts in runtime/legal of the program's directory\n\n");

@@ -274,7 +274,8 @@ class TrainingServers {
     /// The results of the daemon's queries on one server. A query is recognized by a characteristic part of its text.
     private record Answers(int host) {
         private static final List<String> WITHOUT_ROWS =
-                List.of("pg_db_role_setting LEFT JOIN", "FROM pg_file_settings)", "WHERE pending_restart", "_replication_slot(");
+                List.of("pg_db_role_setting LEFT JOIN", "FROM pg_file_settings)", "WHERE pending_restart", "_replication_slot(",
+                        "SELECT xmin FROM pg_database");
 
         Optional<List<List<String>>> rows(String query) {
             boolean primary = host == PRIMARY;

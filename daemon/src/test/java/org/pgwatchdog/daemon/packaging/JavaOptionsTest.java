@@ -45,6 +45,13 @@ final class JavaOptionsTest {
                 .contains("-Xlog:aot=off,cds=off");
     }
 
+    @Test
+    void onlyTheClientsOfTheDaemonUseTheCacheOfTheCommands() throws Exception {
+        assertThat(flags("status", "")).anyMatch(flag -> flag.endsWith("/lib/commands.aot"));
+        assertThat(flags("doctor", "")).anyMatch(flag -> flag.endsWith("/lib/pgwatchdog.aot"));
+        assertThat(flags("run", "")).anyMatch(flag -> flag.endsWith("/lib/pgwatchdog.aot"));
+    }
+
     private List<String> flags(String options) throws Exception {
         return flags("run", options);
     }
