@@ -83,6 +83,9 @@ class AutomationIT {
             cluster.machine(id).write("/root/.ssh/authorized_keys", key);
             cluster.sh(id, "systemctl start ssh");
         }
+        // By default, Ansible polls its workers a thousand times a second.
+        cluster.machine(0)
+                .write("/etc/ansible/ansible.cfg", "[defaults]\ninternal_poll_interval = 0.03\n");
         cluster.type(
                 0,
                 "cp -r /checkout/conf/ansible %s; cp pgwatchdog_*.deb %1$s/pgwatchdog.deb; sed -i 's/vip: .*/vip: 192.0.2.10/' %1$s/inventory.yml"

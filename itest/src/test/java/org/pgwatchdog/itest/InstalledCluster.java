@@ -248,7 +248,9 @@ final class InstalledCluster implements AutoCloseable {
 
     /// Runs a statement at the PostgreSQL server of a host.
     String sql(int id, String statement) {
-        return machine(id).runAs("postgres", "psql", "-XAtc", statement).orThrow().output().strip();
+        // Debian's wrapper uses four times as much CPU time as psql itself.
+        String psql = root.equals(THIS_SYSTEM) ? VerifyingClient.PSQL : "psql";
+        return machine(id).runAs("postgres", psql, "-XAtc", statement).orThrow().output().strip();
     }
 
     TestHosts network() {

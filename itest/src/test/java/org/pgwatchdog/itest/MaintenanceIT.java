@@ -68,6 +68,8 @@ class MaintenanceIT extends ProcedureScenario {
         assertThat(cluster.machine(1).run(STEP, "pgwatchdog", "database", "restart").errors())
                 .contains("the hosts differ");
         cluster.type(1, change);
+        // For the step with a logical slot, which then needs no restart of its own.
+        cluster.backends().forEach(id -> cluster.sql(id, "ALTER SYSTEM SET wal_level = logical"));
         assertThat(cluster.type(1, PAGE, "with one command, on any host:"))
                 .contains("with a switchover");
         int second = cluster.primary();
@@ -108,8 +110,6 @@ class MaintenanceIT extends ProcedureScenario {
     @Test
     @Order(5)
     void logicalSlotIsMovedByHandInASwitchover() {
-        cluster.backends().forEach(id -> cluster.sql(id, "ALTER SYSTEM SET wal_level = logical"));
-        cluster.sh(0, "pgwatchdog database restart");
         int old = cluster.primary();
         cluster.type(old, "logical-replication.md", "and let the applications write again:");
         assertThat(cluster.type(1, "pgwatchdog database switchover"))
