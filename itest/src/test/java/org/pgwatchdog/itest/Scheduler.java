@@ -45,6 +45,13 @@ final class Scheduler implements ExecutionCondition {
             return SECONDS.getOrDefault(test.getSimpleName(), 0);
         }
 
+        /// The classes that share clusters mostly wait. After the other classes with databases, they would leave a core idle.
+        Lane lane() {
+            return test.isAnnotationPresent(RunsDatabases.class) && !sharesClusters()
+                    ? DATABASES
+                    : OTHERS;
+        }
+
         boolean sharesClusters() {
             return DatabaseScenario.class.isAssignableFrom(test);
         }
@@ -56,8 +63,8 @@ final class Scheduler implements ExecutionCondition {
         if (isClass && TestEnvironment.obstacles().isEmpty()) {
             prepare();
             Class<?> test = context.getRequiredTestClass();
-            Lane lane = test.isAnnotationPresent(RunsDatabases.class) ? DATABASES : OTHERS;
             var request = new Request(test, new Semaphore(0));
+            Lane lane = request.lane();
             lane.waiting.add(request);
             request.admitted().acquireUninterruptibly();
             // JUnit closes the stored value when the class has ended.
@@ -68,7 +75,7 @@ final class Scheduler implements ExecutionCondition {
 
     /// Whether a class that has not begun yet could use one of the [SharedClusters].
     static boolean isSharedClusterWanted() {
-        return DATABASES.waiting.stream().anyMatch(Request::sharesClusters);
+        return OTHERS.waiting.stream().anyMatch(Request::sharesClusters);
     }
 
     private static synchronized void prepare() {
