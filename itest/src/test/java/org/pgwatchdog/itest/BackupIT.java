@@ -6,6 +6,7 @@ import static org.pgwatchdog.itest.InstalledCluster.STEP;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.systemd.ManualPage;
@@ -24,9 +25,13 @@ class BackupIT extends ProcedureScenario {
         typeOnAll(PAGE, "only on the current primary:");
         assertThat(cluster.sh(0, "runuser -u postgres -- pgbackrest info"))
                 .containsOnlyOnce("full backup:");
+        assertThat(cluster.type(0, PAGE, "To check the backups and the archive"))
+                .contains("completed successfully");
     }
 
     /// The next test replays all of this WAL from the archive, which proves that it has no gap.
+    /// In CI, [NewClusterIT] and `ArchiveBacklogTest` check the archive after such changes.
+    @Tag("night")
     @Test
     @Order(2)
     void primaryChangesTwiceWhileItsArchiverIsBehind() {

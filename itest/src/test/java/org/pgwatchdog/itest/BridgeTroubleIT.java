@@ -23,7 +23,7 @@ import org.pgwatchdog.itest.net.Command;
 /// cluster goes on.
 @RequiresHosts
 @ParameterizedClass(name = "{0}", allowZeroInvocations = true)
-@MethodSource("org.pgwatchdog.itest.DatabaseVariant#withJava")
+@MethodSource("org.pgwatchdog.itest.DatabaseVariant#firstWithJava")
 class BridgeTroubleIT extends DatabaseScenario {
 
     /// Trouble with the pool is noticed by the next three queries. While nothing changes, the first may be 30 s away.

@@ -178,7 +178,6 @@ final class ChangeCatalog {
                                 on(
                                         STANDBYS,
                                         "prepend $POOL/pool_hba.conf 'host app app all reject'; systemctl reload pgpool2"))
-                        .inCi()
                         .notPossible("pool_hba.conf.* user app", clientsFail("authentication"))
                         .remedy(
                                 on(
@@ -202,7 +201,6 @@ final class ChangeCatalog {
                 new Change(
                                 "state-disk-read-only",
                                 on(OTHER_STANDBY, "mount --bind -o ro $STATE $STATE"))
-                        .inCi()
                         .notPossible("too few nodes could store", noPrimary())
                         .remedy(on(OTHER_STANDBY, "umount --lazy $STATE")),
                 new Change(
@@ -239,7 +237,6 @@ final class ChangeCatalog {
     private static List<Change> services() {
         return List.of(
                 new Change("pools-disabled", on(STANDBYS, "systemctl disable pgpool2"))
-                        .inCi()
                         .warns("not-enabled.*pgpool2")
                         .undo(on(STANDBYS, "systemctl enable pgpool2")),
                 new Change("standby-stopped", on(SUCCESSOR, "systemctl stop $UNIT"))

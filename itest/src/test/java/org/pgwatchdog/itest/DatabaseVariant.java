@@ -48,7 +48,21 @@ record DatabaseVariant(Mix mix, BridgeMode mode, NodeKind leader) {
 
     /// By day the first of [#byLeader], for scenarios in which the leader does the same whatever the mix and mode.
     static Stream<DatabaseVariant> firstByDay() {
-        return TestEnvironment.isNight() ? byLeader() : byLeader().limit(1);
+        return firstUnlessNight(byLeader());
+    }
+
+    /// The first variant of this run; at night, all.
+    static Stream<DatabaseVariant> firstOfThisRun() {
+        return firstUnlessNight(ofThisRun());
+    }
+
+    /// The first of [#withJava]; at night, all.
+    static Stream<DatabaseVariant> firstWithJava() {
+        return firstUnlessNight(withJava());
+    }
+
+    private static Stream<DatabaseVariant> firstUnlessNight(Stream<DatabaseVariant> variants) {
+        return TestEnvironment.isNight() ? variants : variants.limit(1);
     }
 
     /// The variants of this run without natives; by night all.

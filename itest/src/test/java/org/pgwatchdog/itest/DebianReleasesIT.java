@@ -13,6 +13,7 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 /// each: three hosts with native watchdogs, then with ours. Then a standby's host dies, the primary, and all databases.
 @RequiresSystemd
 @RunsDatabases
+@Tag("night")
 class DebianReleasesIT {
     private static final String SCRIPT = "first-day.sh";
 
@@ -27,7 +28,6 @@ class DebianReleasesIT {
         installAndSurviveTheDatabases(DebianRelease.TRIXIE);
     }
 
-    @Tag("night")
     @Test
     void theOldestRelease() throws Exception {
         installAndSurviveTheDatabases(DebianRelease.BULLSEYE);

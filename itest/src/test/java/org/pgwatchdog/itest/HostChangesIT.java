@@ -34,6 +34,8 @@ class HostChangesIT extends ProcedureScenario {
         return 2;
     }
 
+    /// In CI, [LostMajorityIT] follows this procedure.
+    @Tag("night")
     @Test
     @Order(1)
     void firstHostIsReplacedByAnEmptyOneWithTheSameAddress() {

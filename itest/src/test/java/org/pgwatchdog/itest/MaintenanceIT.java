@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.systemd.ManualPage;
@@ -46,6 +47,8 @@ class MaintenanceIT extends ProcedureScenario {
         assertThat(cluster.sql(0, TIMELINE)).isEqualTo("00000001");
     }
 
+    /// In CI, [NewClusterIT] has a failover after maintenance mode.
+    @Tag("night")
     @Test
     @Order(2)
     void fencingAndFailoverWorkAgainAfterMaintenanceMode() {

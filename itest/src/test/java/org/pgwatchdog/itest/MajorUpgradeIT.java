@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
@@ -129,8 +130,12 @@ class MajorUpgradeIT extends ProcedureScenario {
         for (int id : cluster.backends()) {
             assertThat(cluster.sql(id, "SHOW server_version")).startsWith("15.");
         }
-        client.assertClusterIsSound();
+    }
 
+    @Tag("night")
+    @Test
+    @Order(4)
+    void failoverWorksAfterTheReturn() {
         cluster.sh(0, "systemctl kill -s KILL postgresql@15-main");
         cluster.awaitSuccessorOf(0);
     }

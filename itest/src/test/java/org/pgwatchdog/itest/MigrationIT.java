@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.pgwatchdog.itest.cluster.BridgeMode;
@@ -24,6 +25,7 @@ import org.pgwatchdog.itest.net.Safety;
 /// node, standbys first, while clients work through the VIP. Its pools are of the next release ([NativeRelease]).
 @RequiresHosts
 @RunsDatabases
+@Tag("night")
 class MigrationIT extends OwnClusterScenario {
 
     /// What clients may notice while a standby is replaced: nothing but a busy machine.

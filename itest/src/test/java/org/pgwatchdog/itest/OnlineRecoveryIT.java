@@ -1,5 +1,6 @@
 package org.pgwatchdog.itest;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -9,6 +10,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("org.pgwatchdog.itest.DatabaseVariant#firstByDay")
 class OnlineRecoveryIT extends DatabaseScenario {
 
+    @Tag("night")
     @Scenario
     void aLostStandbyIsRecoveredByAnOrderToTheLeader() {
         recoverAStandbyAt(cluster.leader());

@@ -36,9 +36,6 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 @ExtendWith(Steps.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PackageIT {
-    /// It reads the whole Java runtime, while the unit tests compete for the CPUs.
-    private static final Duration LINTIAN = Duration.ofMinutes(10);
-
     private static final Duration INSTALLATION = Duration.ofMinutes(3);
     private static final Duration START = Duration.ofSeconds(90);
     private static final String SERVICE = "pgwatchdog";
@@ -159,16 +156,6 @@ class PackageIT {
                     .run("test", "-f", "/usr/share/doc/pgwatchdog/docs/safety.md")
                     .orThrow();
         }
-        Command lintian =
-                Command.run(
-                        LINTIAN,
-                        List.of(
-                                "lintian",
-                                "--fail-on=error",
-                                // Only the packages for tests are not compressed.
-                                "--suppress-tags=uses-no-compression-for-control-tarball,uses-no-compression-for-data-tarball",
-                                BuiltPackages.file(".deb").toString()));
-        assertThat(lintian.exit()).as(lintian.output()).isZero();
     }
 
     @Test

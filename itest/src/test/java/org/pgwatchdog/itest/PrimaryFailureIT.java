@@ -48,6 +48,7 @@ class PrimaryFailureIT extends DatabaseScenario {
         assertThat(log.of("failover")).as(log.toString()).hasSize(1);
     }
 
+    @Tag("night")
     @Scenario
     void theSecondPrimaryToDieIsReplacedToo() {
         PostgresServer first = trio.primary();

@@ -16,7 +16,7 @@ class RpmLayoutIT {
     private static final String HBA = "/var/lib/pgsql/17/data/pg_hba.conf";
 
     @Test
-    void theClusterSurvivesACrashAndAPowerFailure() throws IOException {
+    void theClusterFormsAndServesClients() throws IOException {
         try (var cluster = InstalledCluster.withDisks(DebianRelease.TRIXIE, 3)) {
             String start = new ManualPage(PAGE).blockAfter("the units have other names:");
             for (int id : cluster.backends()) {
@@ -33,25 +33,32 @@ class RpmLayoutIT {
             try (var client = new WritingClient(cluster)) {
                 cluster.awaitStatus(
                         status -> status.contains("no acknowledged commit would be lost"));
-                cluster.sh(
-                        0,
-                        "echo 'host all all 198.51.100.0/99 md5' >>%s; systemctl kill -s KILL postgresql-17"
-                                .formatted(HBA));
-                cluster.awaitSuccessorOf(0);
-                client.awaitWrite();
-                cluster.awaitStatus(status ->
-                        status.replaceAll("\\s+", " ")
-                                .matches(".*does not start.{0,80}could not load .*pg_hba.conf.*"));
-                cluster.sh(0, "sed -i '$d' " + HBA + "; pgwatchdog database follow 0");
-                cluster.awaitCluster(cluster.primary());
-                assertThat(cluster.type(1, "pgwatchdog explain"))
-                        .containsPattern(
-                                "Lost WAL: +no (WAL|acknowledged commit) is lost|contain no acknowledged");
-
-                cluster.failPower();
-                client.assertClusterIsSound();
+                if (TestEnvironment.isNight()) {
+                    crashAndLosePower(cluster, client);
+                }
             }
         }
+    }
+
+    /// In CI, [TutorialIT] and [AutomationIT] have these failures with Debian's layout.
+    private static void crashAndLosePower(InstalledCluster cluster, WritingClient client) {
+        cluster.sh(
+                0,
+                "echo 'host all all 198.51.100.0/99 md5' >>%s; systemctl kill -s KILL postgresql-17"
+                        .formatted(HBA));
+        cluster.awaitSuccessorOf(0);
+        client.awaitWrite();
+        cluster.awaitStatus(status ->
+                status.replaceAll("\\s+", " ")
+                        .matches(".*does not start.{0,80}could not load .*pg_hba.conf.*"));
+        cluster.sh(0, "sed -i '$d' " + HBA + "; pgwatchdog database follow 0");
+        cluster.awaitCluster(cluster.primary());
+        assertThat(cluster.type(1, "pgwatchdog explain"))
+                .containsPattern(
+                        "Lost WAL: +no (WAL|acknowledged commit) is lost|contain no acknowledged");
+
+        cluster.failPower();
+        client.assertClusterIsSound();
     }
 
     private static void assertThatDoctorNamesTheClosedPorts(InstalledCluster cluster) {

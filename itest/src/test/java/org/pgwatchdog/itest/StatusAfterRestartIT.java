@@ -9,7 +9,7 @@ import org.pgwatchdog.itest.cluster.ClusterNode;
 /// A pool that was away comes back with what the cluster knows, not with what it wrote down itself.
 @RequiresHosts
 @ParameterizedClass(name = "{0}")
-@MethodSource("org.pgwatchdog.itest.DatabaseVariant#ofThisRun")
+@MethodSource("org.pgwatchdog.itest.DatabaseVariant#firstOfThisRun")
 class StatusAfterRestartIT extends DatabaseScenario {
 
     @Scenario

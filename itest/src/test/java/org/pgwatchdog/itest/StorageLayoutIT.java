@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
@@ -90,6 +91,8 @@ class StorageLayoutIT extends ProcedureScenario {
         }
     }
 
+    /// In CI, `VolumesTest` checks this.
+    @Tag("night")
     @Test
     @Order(4)
     void rewindAfterAFailoverKeepsThemToo() {
