@@ -3,6 +3,7 @@ package org.pgwatchdog.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
@@ -78,13 +79,15 @@ final class LostSuccessorTest {
         Trio trio = new Trio();
         trio.limits = new FailoverLimits(-1, Duration.ZERO, SynchronousMode.STRICT);
         trio.form().awaitRecord(0, 1, 2);
-        trio.until(
-                "the setting of a standby",
-                () -> {
-                    Report standby = trio.report(1);
-                    return standby.server().synchronousNames().contains("db0")
-                            && !standby.has(Details.Flag.CHECKPOINTER_BUSY);
-                });
+        for (int id : List.of(1, 2)) {
+            trio.until(
+                    "the setting of backend " + id,
+                    () -> {
+                        Report standby = trio.report(id);
+                        return standby.server().synchronousNames().contains("db0")
+                                && !standby.has(Details.Flag.CHECKPOINTER_BUSY);
+                    });
+        }
         trio.sql(
                 0,
                 "SELECT pg_switch_wal(); SELECT pg_logical_emit_message(false, '', repeat('x', 300000));"
