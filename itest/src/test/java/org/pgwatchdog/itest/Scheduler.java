@@ -45,13 +45,6 @@ final class Scheduler implements ExecutionCondition {
             return SECONDS.getOrDefault(test.getSimpleName(), 0);
         }
 
-        /// The classes that share clusters mostly wait. After the other classes with databases, they would leave a core idle.
-        Lane lane() {
-            return test.isAnnotationPresent(RunsDatabases.class) && !sharesClusters()
-                    ? DATABASES
-                    : OTHERS;
-        }
-
         boolean sharesClusters() {
             return DatabaseScenario.class.isAssignableFrom(test);
         }
@@ -63,8 +56,8 @@ final class Scheduler implements ExecutionCondition {
         if (isClass && TestEnvironment.obstacles().isEmpty()) {
             prepare();
             Class<?> test = context.getRequiredTestClass();
+            Lane lane = test.isAnnotationPresent(RunsDatabases.class) ? DATABASES : OTHERS;
             var request = new Request(test, new Semaphore(0));
-            Lane lane = request.lane();
             lane.waiting.add(request);
             request.admitted().acquireUninterruptibly();
             // JUnit closes the stored value when the class has ended.
@@ -75,7 +68,7 @@ final class Scheduler implements ExecutionCondition {
 
     /// Whether a class that has not begun yet could use one of the [SharedClusters].
     static boolean isSharedClusterWanted() {
-        return OTHERS.waiting.stream().anyMatch(Request::sharesClusters);
+        return DATABASES.waiting.stream().anyMatch(Request::sharesClusters);
     }
 
     private static synchronized void prepare() {
