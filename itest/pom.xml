@@ -51,7 +51,7 @@
         <configuration>
           <groups>${itest.included}</groups>
           <excludedGroups>${itest.excluded}</excludedGroups>
-          <!-- Natives have races of their own (docs/deviations.md lists them), and a busy machine delays them.
+          <!-- Natives have races of their own (docs/development/deviations.md lists them), and a busy machine delays them.
                A test that passes only when repeated is reported as a flake, with its logs kept. -->
           <rerunFailingTestsCount>${itest.repeats}</rerunFailingTestsCount>
           <systemPropertyVariables>

@@ -1,4 +1,4 @@
-# Creates a cluster on Debian hosts. The first host becomes the primary. See docs/automation.md.
+# Creates a cluster on Debian hosts. The first host becomes the primary. See docs/operate/automation.md.
 - name: Create a pgwatchdog cluster
   hosts: pgwatchdog
   become: true

@@ -1,4 +1,4 @@
-# Upgrades pgwatchdog on one host at a time, and on the leader last. See docs/automation.md.
+# Upgrades pgwatchdog on one host at a time, and on the leader last. See docs/operate/automation.md.
 - name: Find the leader
   hosts: pgwatchdog
   become: true

@@ -1,4 +1,4 @@
-# A cluster of three nodes in an existing VPC. See docs/aws.md for a tutorial, and docs/aws-stack.md for its operation.
+# A cluster of three nodes in an existing VPC. See docs/aws/aws.md for a tutorial, and docs/aws/aws-stack.md for its operation.
 #
 # A node is a network interface and a data volume. An Auto Scaling group of size 1 gives it an instance. With
 # AWS::EC2::Instance, a stack update could restart all nodes at once, and could not replace any: CloudFormation creates the
@@ -179,7 +179,7 @@ Resources:
         package_sha256=${PackageSha256}
         extra_packages=${ExtraPackages}
 
-  # The ports of docs/ports.md, and SSH.
+  # The ports of docs/operate/ports.md, and SSH.
   SecurityGroup:
     Type: AWS::EC2::SecurityGroup
     Properties:

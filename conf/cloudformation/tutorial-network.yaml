@@ -1,4 +1,4 @@
-# The network for the tutorial in docs/aws.md. A VPC that already has private subnets needs only cluster.yaml.
+# The network for the tutorial in docs/aws/aws.md. A VPC that already has private subnets needs only cluster.yaml.
 AWSTemplateFormatVersion: '2010-09-09'
 Description: A new VPC with three private subnets, a client instance and a bucket, for the tutorial of pgwatchdog
 

@@ -1,5 +1,5 @@
 # Alarms for Prometheus. Scrape /metrics of every node, best every 5 seconds, with a job whose name contains "pgwatchdog"
-# (docs/monitoring.md has an example), and name this file under rule_files. Several clusters have a job each. Each alarm's
+# (docs/diagnose/monitoring.md has an example), and name this file under rule_files. Several clusters have a job each. Each alarm's
 # runbook line says what to do first.
 groups:
   - name: pgwatchdog
@@ -228,7 +228,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} leads alone, but the other node may have newer data, so no database is promoted"
-          runbook: Start the other node. If it is gone for good, see docs/two-hosts.md.
+          runbook: Start the other node. If it is gone for good, see docs/failover/two-hosts.md.
 
       # AWS refuses calls from a clock that is minutes off, and nodes of 3.3 and 3.4 refuse messages from 120 s on.
       - alert: PgwatchdogClockOff

@@ -531,7 +531,7 @@ public final class Daemon {
             LOG.warn(
                     "whatever kills this process may also kill the guard of its virtual IP: {}. The address then"
                             + " stays until its lease ends, and another node waits for that"
-                            + " (docs/safety.md)",
+                            + " (docs/failover/safety.md)",
                     reason);
         }
     }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Keeps a primary PostgreSQL from accepting writes while no pgwatchdog lets it (primary_fencing in docs/safety.md).
+# Keeps a primary PostgreSQL from accepting writes while no pgwatchdog lets it (primary_fencing in docs/failover/safety.md).
 #
 #   primary-fence.sh start STATE DATA
 #       Before PostgreSQL starts: has a former primary start as a standby, unless its host has a permit now.

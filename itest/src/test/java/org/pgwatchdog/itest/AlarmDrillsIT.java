@@ -49,7 +49,7 @@ import org.pgwatchdog.itest.net.Layout;
         disabledReason = "NOT RUN: no Prometheus, Alertmanager or faketime, see itest/packages")
 @RunsDatabases
 class AlarmDrillsIT extends OwnClusterScenario {
-    /// The 30 s of docs/monitoring.md, and what a machine adds that runs other tests.
+    /// The 30 s of docs/diagnose/monitoring.md, and what a machine adds that runs other tests.
     private static final Duration LIMIT = Duration.ofSeconds(30 + 15);
 
     /// How long a healthy cluster is watched. By hand it may be hours.

@@ -22,11 +22,11 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 import org.pgwatchdog.itest.systemd.OperatorHosts;
 import org.pgwatchdog.itest.systemd.SystemdHost;
 
-/// The playbooks of docs/automation.md on Debian 13, over SSH from the first host, and the rest of that cluster's life.
+/// The playbooks of docs/operate/automation.md on Debian 13, over SSH from the first host, and the rest of that cluster's life.
 @RequiresSystemd
 @RunsDatabases
 class AutomationIT {
-    private static final String PAGE = "automation.md";
+    private static final String PAGE = "operate/automation.md";
     private static final String CREATE = "To create the cluster, run:";
     private static final String DIRECTORY = "/root/ansible";
     private static final String NEWER = "9.0";

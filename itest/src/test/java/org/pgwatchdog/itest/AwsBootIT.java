@@ -65,7 +65,7 @@ class AwsBootIT {
     @Order(1)
     void theSecurityGroupOpensTheDocumentedPorts() throws IOException {
         String required =
-                Files.readString(Path.of("../docs/ports.md"))
+                Files.readString(Path.of("../docs/operate/ports.md"))
                         .replaceFirst("(?s).*## Required ports(.*?)\n## .*", "$1");
         Moto.Element group =
                 stack.moto()

@@ -68,7 +68,7 @@ class AwsExampleIT extends OwnClusterScenario {
         ClusterNode first = leads(cluster.nodes(), cluster.timings().coldStart());
         assertThat(first.kind()).isEqualTo(NodeKind.NATIVE);
 
-        // Stopped in order, it would delete the route after ours has it (docs/aws.md).
+        // Stopped in order, it would delete the route after ours has it (docs/aws/aws.md).
         first.losePower();
         ClusterNode ours = leads(cluster.nodesBut(first), cluster.timings().takeover());
         first.start();

@@ -28,7 +28,7 @@ import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.ManualPage;
 import org.pgwatchdog.itest.systemd.OperatorHosts;
 
-/// The set-up of `docs/aws.md`, typed word for word on three new Debian hosts in the stand-in for AWS. Only the ids are
+/// The set-up of `docs/aws/aws.md`, typed word for word on three new Debian hosts in the stand-in for AWS. Only the ids are
 /// filled in, and the endpoints added.
 @Tag("night")
 @RequiresSystemd
@@ -54,7 +54,7 @@ class AwsGuideIT {
                     "10.0.1.50",
                     Layout.ONE_ZONE.vip());
 
-    private final ManualPage page = new ManualPage("aws.md");
+    private final ManualPage page = new ManualPage("aws/aws.md");
     @TempDir Path desk;
     private OperatorHosts hosts;
     private StandInVpc vpc;
@@ -155,7 +155,9 @@ class AwsGuideIT {
         vpc = StandInVpc.withPrimaryAddress(hosts.network());
         hosts.addNames();
         String install =
-                new ManualPage("install.md").linesAfter("On each host with a Pgpool-II").getFirst();
+                new ManualPage("start/install.md")
+                        .linesAfter("On each host with a Pgpool-II")
+                        .getFirst();
         for (int host : ALL) {
             hosts.machine(host)
                     .write("/etc/resolv.conf", "nameserver " + TestHosts.SERVICES + "\n");

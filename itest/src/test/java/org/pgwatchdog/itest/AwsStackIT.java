@@ -26,7 +26,7 @@ import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// The tutorial of docs/aws.md and the replacements of docs/aws-stack.md, on Debian 13 hosts that run the user data of a stack in moto.
+/// The tutorial of docs/aws/aws.md and the replacements of docs/aws/aws-stack.md, on Debian 13 hosts that run the user data of a stack in moto.
 /// After the tutorial, a client writes at each of the two addresses.
 @Tag("night")
 @RunsDatabases
@@ -53,7 +53,7 @@ class AwsStackIT {
             chmod 755 /usr/local/bin/pgwatchdog
             """;
 
-    private final ManualPage page = new ManualPage("aws.md");
+    private final ManualPage page = new ManualPage("aws/aws.md");
 
     /// The clients, by their databases.
     private final Map<String, RowWriter> clients = new TreeMap<>();
@@ -212,7 +212,7 @@ class AwsStackIT {
         String old = stack.node(id).instance();
         stack.node(id).losePower();
         stack.type(
-                new ManualPage("aws-stack.md")
+                new ManualPage("aws/aws-stack.md")
                         .blockAfter("To replace the instance of node 0:")
                         .replace("pg-0", "pg-" + id));
         assertThat(stack.node(id).instance()).isNotEqualTo(old);

@@ -16,7 +16,7 @@ import org.pgwatchdog.itest.net.Layout;
 import org.pgwatchdog.itest.net.Safety;
 
 /// What the scripts of other cluster software do with an address that route tables lead to, by our single
-/// commands (`docs/aws-commands.md`): start it on a host, look at it, stop it, start it on the next. No daemon runs.
+/// commands (`docs/aws/aws-commands.md`): start it on a host, look at it, stop it, start it on the next. No daemon runs.
 @RequiresHosts
 class AwsStepsIT extends OwnClusterScenario {
 

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// The procedures of docs/backup.md, with pgBackRest.
+/// The procedures of docs/operate/backup.md, with pgBackRest.
 @RunsDatabases
 class BackupIT extends ProcedureScenario {
-    private static final String PAGE = "backup.md";
+    private static final String PAGE = "operate/backup.md";
     private static final String PGBACKREST = "/usr/bin/pgbackrest";
 
     @Test

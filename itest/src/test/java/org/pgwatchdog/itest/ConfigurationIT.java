@@ -16,10 +16,10 @@ import org.pgwatchdog.itest.net.FailureLogs;
 import org.pgwatchdog.itest.net.LocalHttp;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// The procedures of docs/postgresql-configuration.md, and the configuration of a host that joins.
+/// The procedures of docs/operate/postgresql-configuration.md, and the configuration of a host that joins.
 @RunsDatabases
 class ConfigurationIT extends ProcedureScenario {
-    private static final String PAGE = "postgresql-configuration.md";
+    private static final String PAGE = "operate/postgresql-configuration.md";
     private static final String DIRECTORY = "/etc/postgresql/15/main";
     private static final String HBA = DIRECTORY + "/pg_hba.conf";
     private static final String APPLY_RULES = "pgwatchdog database apply-rules";
@@ -190,10 +190,11 @@ class ConfigurationIT extends ProcedureScenario {
         List.of(0, 1, 2).forEach(id -> cluster.sh(id, move));
         List.of(0, 1)
                 .forEach(id ->
-                        cluster.type(id, "hosts.md", "add the new address to `pg_hba.conf`:"));
+                        cluster.type(
+                                id, "operate/hosts.md", "add the new address to `pg_hba.conf`:"));
         cluster.type(2, "apt install ./pgwatchdog_*.deb");
 
-        assertThat(cluster.type(2, "hosts.md", "On the new host, join the cluster:"))
+        assertThat(cluster.type(2, "operate/hosts.md", "On the new host, join the cluster:"))
                 .contains(
                         "copied from the primary into postgresql.conf:",
                         "this host does not differ from the primary",

@@ -15,7 +15,7 @@ import org.pgwatchdog.itest.net.Netns;
 import org.pgwatchdog.itest.net.TestHosts;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// A client host that bypasses Pgpool-II in each way that `docs/load-balancers.md` describes. It runs HAProxy and PgBouncer with
+/// A client host that bypasses Pgpool-II in each way that `docs/connect/load-balancers.md` describes. It runs HAProxy and PgBouncer with
 /// the example files.
 final class DirectClients implements AutoCloseable {
     /// Returns the address of the server and whether it is in recovery, as in `10.0.0.1 false`.
@@ -23,7 +23,7 @@ final class DirectClients implements AutoCloseable {
 
     private static final Path EXAMPLES = Path.of("..", "conf", "load-balancers");
 
-    private final ManualPage page = new ManualPage("load-balancers.md");
+    private final ManualPage page = new ManualPage("connect/load-balancers.md");
     private final TestHosts network;
     private final Netns host;
     private final Path directory = Files.createTempDirectory("direct-clients");

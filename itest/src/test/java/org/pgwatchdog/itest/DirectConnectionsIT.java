@@ -22,14 +22,14 @@ import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// The ways of `docs/load-balancers.md` that bypass Pgpool-II, on the README's cluster.
+/// The ways of `docs/connect/load-balancers.md` that bypass Pgpool-II, on the README's cluster.
 @RequiresSystemd
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(Steps.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @RunsDatabases
 class DirectConnectionsIT {
-    private static final String PAGE = "load-balancers.md";
+    private static final String PAGE = "connect/load-balancers.md";
 
     /// Longer than HAProxy needs to mark a server as down.
     private static final Duration HAPROXY_NOTICES = Duration.ofSeconds(5);

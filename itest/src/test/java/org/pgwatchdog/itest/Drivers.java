@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Netns;
 
-/// Tries the features that the table in `docs/clients.md` lists, with libpq, JDBC, psycopg 3 and asyncpg, at one address.
+/// Tries the features that the table in `docs/connect/clients.md` lists, with libpq, JDBC, psycopg 3 and asyncpg, at one address.
 ///
 /// @param host the client's host
 /// @param roots the certificates that the client trusts

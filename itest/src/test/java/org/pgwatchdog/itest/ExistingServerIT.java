@@ -11,11 +11,11 @@ import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// The procedure of docs/existing-server.md. It begins without a cluster, so it is no [ProcedureScenario].
+/// The procedure of docs/start/existing-server.md. It begins without a cluster, so it is no [ProcedureScenario].
 @RequiresSystemd
 @RunsDatabases
 class ExistingServerIT {
-    private static final String PAGE = "existing-server.md";
+    private static final String PAGE = "start/existing-server.md";
     private static final String SET_UP_STANDBY = "Then make the changes on `pg2` and `pg3`:";
     private static final String STARTED = "SELECT pg_postmaster_start_time()";
     private static final String SERVER_RULES = "/etc/postgresql/15/main/pg_hba.conf";
@@ -140,7 +140,8 @@ class ExistingServerIT {
         assertThat(cluster.doctor(0)).containsPattern("\naccess-rules +warn.* admits any user");
         // This also admits the user of WritingClient.
         for (int id : cluster.backends()) {
-            String commands = new ManualPage("clients.md").blockAfter("To admit another client,");
+            String commands =
+                    new ManualPage("connect/clients.md").blockAfter("To admit another client,");
             cluster.type(
                     id,
                     commands.replace(

@@ -22,7 +22,7 @@ import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 
 /// The second stage of an online recovery among three nodes of ours: the pools that do not recover let
-/// nobody in, by the packet filter of docs/online-recovery.md.
+/// nobody in, by the packet filter of docs/pgpool/online-recovery.md.
 @RequiresHosts
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(providers = OneByOne.class)

@@ -16,10 +16,10 @@ import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// The procedures of docs/hosts.md.
+/// The procedures of docs/operate/hosts.md.
 @RunsDatabases
 class HostChangesIT extends ProcedureScenario {
-    private static final ManualPage PAGE = new ManualPage("hosts.md");
+    private static final ManualPage PAGE = new ManualPage("operate/hosts.md");
     private static final String INSTALL = "apt install ./pgwatchdog_*.deb";
     private static final String JOIN = "On the new host, join the cluster:";
     private static final String SESSIONS =

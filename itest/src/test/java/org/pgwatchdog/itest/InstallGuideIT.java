@@ -23,7 +23,7 @@ import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.ManualPage;
 import org.pgwatchdog.itest.systemd.OperatorHosts;
 
-/// `docs/install.md`, typed word for word on three new Debian hosts with native watchdogs: one gets the package, one the
+/// `docs/start/install.md`, typed word for word on three new Debian hosts with native watchdogs: one gets the package, one the
 /// archive, one the container. Each step works on what the one before left. [PackageIT] has the RPM package.
 @Tag("night")
 @RequiresSystemd
@@ -53,7 +53,7 @@ class InstallGuideIT {
             mkdir /tmp/download && dpkg-deb -Znone -b /tmp/earlier /tmp/download/pgwatchdog_0.0.1.deb
             """;
 
-    private final ManualPage page = new ManualPage("install.md");
+    private final ManualPage page = new ManualPage("start/install.md");
     private OperatorHosts hosts;
     private String tag;
 

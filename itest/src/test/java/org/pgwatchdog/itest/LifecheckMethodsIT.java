@@ -47,7 +47,7 @@ class LifecheckMethodsIT extends OwnClusterScenario {
         assertReplaced(leader, cluster.awaitOneCluster(plan.timings().recovery()));
     }
 
-    /// A native that thaws may win against whoever replaced it (docs/deviations.md, errors of natives).
+    /// A native that thaws may win against whoever replaced it (docs/development/deviations.md, errors of natives).
     private static void assertReplaced(ClusterNode frozen, ClusterNode leader) {
         assertThat(leader)
                 .matches(node -> !node.equals(frozen) || frozen.kind() == NodeKind.NATIVE);

@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// The procedures of docs/maintenance.md, the failover priority, and logical replication without failover slots.
+/// The procedures of docs/operate/maintenance.md, the failover priority, and logical replication without failover slots.
 @RunsDatabases
 class MaintenanceIT extends ProcedureScenario {
-    private static final String PAGE = "maintenance.md";
+    private static final String PAGE = "operate/maintenance.md";
     private static final String UNIT = "postgresql@15-main";
     private static final String TIMELINE = "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)";
 
@@ -114,18 +114,19 @@ class MaintenanceIT extends ProcedureScenario {
     @Order(5)
     void logicalSlotIsMovedByHandInASwitchover() {
         int old = cluster.primary();
-        cluster.type(old, "logical-replication.md", "and let the applications write again:");
+        cluster.type(
+                old, "operate/logical-replication.md", "and let the applications write again:");
         assertThat(cluster.type(1, "pgwatchdog database switchover"))
                 .contains("would lose its logical replication slot reports");
         cluster.awaitStatus(status -> status.contains("retains WAL"));
-        cluster.type(old, "logical-replication.md", "Drop the slot on the former primary:");
+        cluster.type(old, "operate/logical-replication.md", "Drop the slot on the former primary:");
     }
 
     @Test
     @Order(6)
     void backendWithPriorityZeroIsPassedOver() {
         cluster.sh(1, "pgwatchdog database switchover --to 0");
-        typeOnAll("replication.md", "or is at another site. On every host:");
+        typeOnAll("failover/replication.md", "or is at another site. On every host:");
         cluster.awaitCluster(0);
         awaitResult(0, "SHOW synchronous_standby_names", "ANY 1 (\"backend1\")");
         assertThat(cluster.status()).contains("never promoted");

@@ -13,16 +13,16 @@ import org.pgwatchdog.itest.net.CondaForge;
 import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// The upgrade of docs/major-upgrade.md, the failover slots of docs/logical-replication.md with a real subscriber, and the return to
+/// The upgrade of docs/operate/major-upgrade.md, the failover slots of docs/operate/logical-replication.md with a real subscriber, and the return to
 /// the old version.
 ///
 /// Debian 12 has no PostgreSQL 18. The property `itest.postgresql18` names the directory of an installation; without it,
 /// `micromamba` installs one from conda-forge.
 @RunsDatabases
 class MajorUpgradeIT extends ProcedureScenario {
-    private static final String PAGE = "major-upgrade.md";
+    private static final String PAGE = "operate/major-upgrade.md";
     private static final String MOUNT_POINT = "/usr/lib/postgresql/18";
-    private static final String LOGICAL = "logical-replication.md";
+    private static final String LOGICAL = "operate/logical-replication.md";
     private static final String SUBSCRIBER =
             "runuser -u postgres -- psql -XAt -v ON_ERROR_STOP=1 -h /run/postgresql -p 5440 ";
 

@@ -14,7 +14,7 @@ import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.ManualPage;
 import org.pgwatchdog.itest.systemd.OperatorHosts;
 
-/// Follows `docs/migration.md` from three built-in watchdogs with a key to three pgwatchdog nodes and back, host by host, while
+/// Follows `docs/pgpool/migration.md` from three built-in watchdogs with a key to three pgwatchdog nodes and back, host by host, while
 /// a client writes. `-Ditest.native=DIR` replaces the Pgpool-II of Debian 12 with any release from 3.3 on.
 @RequiresSystemd
 @RunsDatabases
@@ -22,7 +22,7 @@ class MigrationGuideIT {
     /// Longer than the interval of any routine check of pgwatchdog.
     private static final Duration IDLE = Duration.ofSeconds(35);
 
-    private final ManualPage guide = new ManualPage("migration.md");
+    private final ManualPage guide = new ManualPage("pgpool/migration.md");
 
     @Test
     void onDebian12() throws Exception {

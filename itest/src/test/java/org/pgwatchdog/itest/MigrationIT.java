@@ -21,7 +21,7 @@ import org.pgwatchdog.itest.cluster.RunningCluster;
 import org.pgwatchdog.itest.database.PostgresServer;
 import org.pgwatchdog.itest.net.Safety;
 
-/// The migration guide (`docs/migration.md`), step by step: a native cluster becomes a Java one, node by
+/// The migration guide (`docs/pgpool/migration.md`), step by step: a native cluster becomes a Java one, node by
 /// node, standbys first, while clients work through the VIP. Its pools are of the next release ([NativeRelease]).
 @RequiresHosts
 @RunsDatabases

@@ -18,7 +18,7 @@ import org.pgwatchdog.itest.net.VipWatch;
 import org.pgwatchdog.itest.systemd.ManualPage;
 import org.pgwatchdog.itest.systemd.OperatorHosts;
 
-/// Follows the way back of `docs/migration.md` to Pgpool-II 3.3 or 3.4, during which two built-in watchdogs refuse each other.
+/// Follows the way back of `docs/pgpool/migration.md` to Pgpool-II 3.3 or 3.4, during which two built-in watchdogs refuse each other.
 @RequiresOldPgpool
 @RequiresSystemd
 @RunsDatabases
@@ -26,7 +26,7 @@ class OldNativeReturnIT {
     /// The refusal depends on a race between two threads, so it takes some restarts both to provoke it and to end it.
     private static final int RESTARTS_MAX = 100;
 
-    private final ManualPage guide = new ManualPage("migration.md");
+    private final ManualPage guide = new ManualPage("pgpool/migration.md");
     private OperatorHosts hosts;
     private MigratingCluster cluster;
 

@@ -29,7 +29,7 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 
 /// The life of the packages on three hosts with a pgpool each, by dpkg and by rpm: installed, joined, upgraded,
 /// refused and removed, each step on what the one before left. The pools are Debian's, or go from one release to
-/// another meanwhile ([NativeRelease]), as `docs/upgrade.md` tells; the host with the RPM package has its pgpool.conf and
+/// another meanwhile ([NativeRelease]), as `docs/operate/upgrade.md` tells; the host with the RPM package has its pgpool.conf and
 /// its unit where RHEL has them.
 @RequiresSystemd
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -153,7 +153,7 @@ class PackageIT {
             machines.get(node).run("test", "!", "-L", "/usr/bin/pgwatchdog").orThrow();
             // By the name that messages call it by.
             machines.get(node)
-                    .run("test", "-f", "/usr/share/doc/pgwatchdog/docs/safety.md")
+                    .run("test", "-f", "/usr/share/doc/pgwatchdog/docs/failover/safety.md")
                     .orThrow();
         }
     }

@@ -34,15 +34,15 @@ import org.pgwatchdog.itest.net.Netns;
 import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// `docs/primary-address.md`: the address is added to the README's cluster, and follows its primary through each kind of
-/// change. The drivers of `docs/clients.md` are tried at both addresses, before and after a failover.
+/// `docs/connect/primary-address.md`: the address is added to the README's cluster, and follows its primary through each kind of
+/// change. The drivers of `docs/connect/clients.md` are tried at both addresses, before and after a failover.
 @RequiresSystemd
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(Steps.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @RunsDatabases
 class PrimaryAddressIT {
-    private static final String PAGE = "primary-address.md";
+    private static final String PAGE = "connect/primary-address.md";
     private static final String ADDRESS = "10.77.0.99";
 
     /// Generous for a busy machine. Without a reset, the client would wait for hours.
@@ -327,7 +327,7 @@ class PrimaryAddressIT {
         cluster.sql(id, "SELECT pg_reload_conf()");
     }
 
-    /// The table of `docs/clients.md`. Both addresses are tried at the same time.
+    /// The table of `docs/connect/clients.md`. Both addresses are tried at the same time.
     private void assertThatDriversWorkAtBothAddresses() {
         Drivers direct = drivers(ADDRESS, 5432, "/etc/pgwatchdog/postgresql-server.crt");
         Drivers pooled = drivers(cluster.network().vip(), 9999, "/etc/pgpool2/pgpool-server.crt");

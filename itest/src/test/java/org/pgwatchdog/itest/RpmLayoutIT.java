@@ -12,7 +12,7 @@ import org.pgwatchdog.itest.systemd.ManualPage;
 @RequiresSystemd
 @RunsDatabases
 class RpmLayoutIT {
-    private static final String PAGE = "tutorial.md";
+    private static final String PAGE = "start/tutorial.md";
     private static final String HBA = "/var/lib/pgsql/17/data/pg_hba.conf";
 
     @Test

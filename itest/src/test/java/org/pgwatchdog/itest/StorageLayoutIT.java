@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// The procedures of docs/storage.md. Hosts 1 and 2 get a data directory on a bind mount. `pg_wal` is a link on host 1, and
+/// The procedures of docs/operate/storage.md. Hosts 1 and 2 get a data directory on a bind mount. `pg_wal` is a link on host 1, and
 /// a mount point on host 2. All hosts have a tablespace on a mount point.
 @RunsDatabases
 class StorageLayoutIT extends ProcedureScenario {
-    private static final String PAGE = "storage.md";
+    private static final String PAGE = "operate/storage.md";
     private static final String DATA = "/var/lib/postgresql/15/main";
     private static final List<Integer> MOVED = List.of(1, 2);
     private static final String ROWS = "2000000";

@@ -11,11 +11,11 @@ import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// Types the commands of docs/tutorial.md on three hosts with systemd, and then opens the status page in a browser.
+/// Types the commands of docs/start/tutorial.md on three hosts with systemd, and then opens the status page in a browser.
 @RequiresSystemd
 @RunsDatabases
 final class TutorialIT {
-    private static final String PAGE = "tutorial.md";
+    private static final String PAGE = "start/tutorial.md";
     private static final String READY = "no acknowledged commit would be lost.";
 
     private final ManualPage page = new ManualPage(PAGE);

@@ -1,6 +1,6 @@
 package org.pgwatchdog.replication;
 
-/// The codes of the events that a failover or switchover records. The names are stable (docs/events.md).
+/// The codes of the events that a failover or switchover records. The names are stable (docs/reference/events.md).
 public enum PromotionEvent {
     /// The failover or switchover has begun. The text gives its cause.
     PROMOTION_STARTED,

@@ -13,7 +13,7 @@ import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.Fitness;
 import org.pgwatchdog.replication.rules.Report;
 
-/// Distinguishes a server that is only slow from one that has failed (docs/replication.md, "A slow primary"). Thread-safe; the
+/// Distinguishes a server that is only slow from one that has failed (docs/failover/replication.md, "A slow primary"). Thread-safe; the
 /// methods block for a few seconds at most, unless they say otherwise.
 ///
 /// A server is only slow if other hosts can connect to its port, and commits still pass from the primary to a standby. Neither

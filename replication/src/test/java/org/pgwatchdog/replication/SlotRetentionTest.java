@@ -141,7 +141,7 @@ final class SlotRetentionTest {
                         .collect(Collectors.joining(","));
         trio.sh(
                 "export PGPASSWORD=secret\n"
-                        + commands("replication-slots.md", "empty data directory:")
+                        + commands("operate/replication-slots.md", "empty data directory:")
                                 .replace("/var/lib/postgresql/15/main", "d3")
                                 .replace(
                                         "pg1,pg2,pg3 port=5432",
@@ -234,7 +234,9 @@ final class SlotRetentionTest {
                 "ALTER SYSTEM SET synchronous_standby_names = 'db1'; ALTER SYSTEM SET archive_mode = on;"
                         + " SELECT pg_create_physical_replication_slot('pgwatchdog_1', true)");
         trio.stop(0, "immediate");
-        trio.sh("cp -a d0 d3; cd d3\n" + commands("backup.md", "**the copy's** data directory:"));
+        trio.sh(
+                "cp -a d0 d3; cd d3\n"
+                        + commands("operate/backup.md", "**the copy's** data directory:"));
         startFourthServer();
 
         trio.sql(3, "INSERT INTO written VALUES (1)");

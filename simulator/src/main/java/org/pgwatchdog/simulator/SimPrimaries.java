@@ -38,7 +38,7 @@ final class SimPrimaries {
     private int writtenTimeline;
 
     /// Whether the database is not fenced: until its host has the first permit, and again after the node was stopped in
-    /// order. The cluster cannot know how long such a primary writes (docs/safety.md, "What fencing cannot do").
+    /// order. The cluster cannot know how long such a primary writes (docs/failover/safety.md, "What fencing cannot do").
     private final boolean[] released = new boolean[SimDatabases.COUNT];
 
     private final long[] until = new long[SimDatabases.COUNT];

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// What code and docs cite is in the repository: chapters of the native protocols (docs/native), safety rules
+/// What code and docs cite is in the repository: chapters of the native protocols (docs/development/native), safety rules
 /// (docs/development/safety-rules.md), pages and headings of the docs.
 final class CitationsTest {
 
@@ -40,8 +40,8 @@ final class CitationsTest {
     void citedChaptersOfTheNativeProtocolsExist() {
         Map<String, Set<String>> chapters =
                 Map.of(
-                        "3", numberedHeadings("docs/native/watchdog-3.md"),
-                        "4", numberedHeadings("docs/native/watchdog-4.md"));
+                        "3", numberedHeadings("docs/development/native/watchdog-3.md"),
+                        "4", numberedHeadings("docs/development/native/watchdog-4.md"));
         List<String> nowhere = new ArrayList<>();
         int cited = 0;
         for (Path file : Checkout.files(".java", ".md", ".sample")) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 import org.pgwatchdog.daemon.status.Takeover;
 
-/// The explanation of a takeover as text for people (docs/explain.md).
+/// The explanation of a takeover as text for people (docs/diagnose/explain.md).
 final class TimelineText {
     private static final DateTimeFormatter MOMENT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS");

@@ -223,7 +223,7 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
                 ? Reply.done(
                         -1,
                         reply.text()
-                                + "\nthe primary was set back, so the cluster continues with the later commits of the standbys; to set the whole cluster back, see docs/backup.md")
+                                + "\nthe primary was set back, so the cluster continues with the later commits of the standbys; to set the whole cluster back, see docs/operate/backup.md")
                 : reply;
     }
 

@@ -68,7 +68,7 @@ record DatabaseCheck(Kind kind, OptionalLong lagMax) {
         var decoder = new QueryStringDecoder(target);
         Kind kind = PATHS.get(decoder.rawPath());
         if (kind == null) {
-            throw new Invalid(404, "no such check; see docs/load-balancers.md");
+            throw new Invalid(404, "no such check; see docs/connect/load-balancers.md");
         }
         Map<String, List<String>> parameters;
         try {

@@ -81,7 +81,7 @@ public record KeyChange(WatchdogSettings settings, ClusterSnapshot cluster, Peer
         if (node.kind() == NodeSnapshot.Kind.NATIVE) {
             throw new IOException(
                     nameOf(node)
-                            + " runs the built-in watchdog of Pgpool-II; change the key by hand (docs/migration.md)");
+                            + " runs the built-in watchdog of Pgpool-II; change the key by hand (docs/pgpool/migration.md)");
         }
         if (!peers.isSecure(node.id())) {
             throw new IOException(

@@ -19,7 +19,7 @@ import org.pgwatchdog.core.model.MonotonicTime;
 /// Keeps the last steps of a core in memory and writes them to a dump.
 ///
 /// A core is deterministic: another core of the same [FlightOrigin] that takes the same steps has the same effects
-/// (docs/explain.md). A dump has one JSON object per line. The header comes first, with the core's constructor
+/// (docs/diagnose/explain.md). A dump has one JSON object per line. The header comes first, with the core's constructor
 /// arguments (`origin`) and, if older steps were dropped, the core's state after them (`checkpoint`). The steps follow,
 /// oldest first, in the form of [FlightFormat]. If the core failed in the last step, that step has no `effects`.
 /// [FlightFile] reads dumps.

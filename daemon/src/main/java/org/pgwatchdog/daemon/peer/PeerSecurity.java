@@ -12,7 +12,7 @@ import org.pgwatchdog.daemon.peer.KnownPeers.Kind;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.wire.auth.PeerAuthentication;
 
-/// Decides which peers may connect without TLS, and reports failed authentications (docs/security.md). Thread-safe.
+/// Decides which peers may connect without TLS, and reports failed authentications (docs/operate/security.md). Thread-safe.
 ///
 /// The greeting of a connection without TLS is a constant, which can be recorded and sent again. A peer may therefore never
 /// claim more on such a connection than it has had before: neither can a peer that has used TLS go back, nor can a

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.wire.auth.PeerAuthentication;
 
-/// Starts TLS 1.3 sessions whose pre-shared key is derived from `wd_authkey` (docs/protocol/peer.md, "TLS").
+/// Starts TLS 1.3 sessions whose pre-shared key is derived from `wd_authkey` (docs/development/protocol/peer.md, "TLS").
 ///
 /// Each ordered pair of nodes has a key of its own. A connection that node A opens to node B therefore cannot be diverted
 /// to node C or back to A, which would let one node's vote count as another's.

@@ -89,7 +89,7 @@ public record ProtocolMismatch(
         notices.tell(
                 NoticeLog.PROTOCOL_MISMATCH,
                 NoticeLevel.ERROR,
-                "the watchdog at %s uses the watchdog protocol of Pgpool-II %s (see docs/legacy.md)"
+                "the watchdog at %s uses the watchdog protocol of Pgpool-II %s (see docs/pgpool/legacy.md)"
                         .formatted(source.getHostAddress(), difference));
     }
 }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Function;
 
-/// The definition of one type of request between nodes. Nodes of other releases depend on its texts (docs/protocol/peer.md).
+/// The definition of one type of request between nodes. Nodes of other releases depend on its texts (docs/development/protocol/peer.md).
 ///
 /// @param prefix precedes the text of a request; the receiver selects the type with the longest matching prefix
 /// @param errorReply the reply to a request that the receiver refuses, cannot read or cannot carry out

@@ -18,7 +18,7 @@ import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.replication.fitness.Role;
 import org.pgwatchdog.vip.known.KnownTargets;
 
-/// Keeps one role together with its address in AWS while the API fails (docs/aws.md). [#review] needs external synchronization,
+/// Keeps one role together with its address in AWS while the API fails (docs/aws/aws.md). [#review] needs external synchronization,
 /// and never blocks.
 final class AwsPlacement {
     /// How long after the loss of the role an address that no other node has taken is withdrawn. The role may return until then.

@@ -51,7 +51,7 @@ final class ReleaseTroubles {
                                                 ? "an earlier release"
                                                 : node.version()),
                                 "use pgwatchdog on one of these nodes until Pgpool-II is upgraded on all nodes"
-                                        + " (docs/upgrade.md)"));
+                                        + " (docs/operate/upgrade.md)"));
     }
 
     private static Optional<ClusterProblem> deaf(NodeSnapshot node) {

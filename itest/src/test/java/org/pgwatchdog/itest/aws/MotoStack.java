@@ -12,7 +12,7 @@ import org.pgwatchdog.itest.net.TestHosts;
 import org.pgwatchdog.itest.net.WorkingDirectory;
 import org.pgwatchdog.itest.systemd.ManualPage;
 
-/// The stacks of the tutorial in docs/aws.md, created in [Moto] by the tutorial's commands. Their instances run when a test launches
+/// The stacks of the tutorial in docs/aws/aws.md, created in [Moto] by the tutorial's commands. Their instances run when a test launches
 /// them.
 public final class MotoStack implements AutoCloseable {
     public static final String VIRTUAL_IP = "192.168.255.1";
@@ -36,7 +36,7 @@ public final class MotoStack implements AutoCloseable {
                         .resolve(built.getFileName()),
                 built.toRealPath());
         moto = new Moto(network);
-        var page = new ManualPage("aws.md");
+        var page = new ManualPage("aws/aws.md");
         type(
                 page.blockAfter("Then create the network:")
                         + page.blockAfter("and create the cluster:"));

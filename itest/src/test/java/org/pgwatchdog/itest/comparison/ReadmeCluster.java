@@ -50,7 +50,7 @@ record ReadmeCluster(Path deb, boolean isSynchronous) implements Product {
     @Override
     public Optional<String> openAllWays(Site site) {
         String addAddress =
-                new ManualPage("primary-address.md")
+                new ManualPage("connect/primary-address.md")
                         .blockAfter("Then run these commands on each host")
                         .replace("192.0.2.9", PRIMARY_ADDRESS);
         String addPassword =

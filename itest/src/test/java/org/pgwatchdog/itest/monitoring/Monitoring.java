@@ -21,10 +21,10 @@ import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.Netns;
 
-/// A Prometheus on one host that scrapes pgwatchdogs, set up with the lines of docs/monitoring.md, and the Alertmanager
+/// A Prometheus on one host that scrapes pgwatchdogs, set up with the lines of docs/diagnose/monitoring.md, and the Alertmanager
 /// that gets its alarms.
 public final class Monitoring implements AutoCloseable {
-    private static final Path MANUAL = Path.of("..", "docs", "monitoring.md");
+    private static final Path MANUAL = Path.of("..", "docs", "diagnose/monitoring.md");
     private static final Path RULES = Path.of("..", "conf", "monitoring", "alerts.yml");
     private static final String PROMETHEUS = "127.0.0.1:9090";
     private static final String ALERTMANAGER = "127.0.0.1:9093";

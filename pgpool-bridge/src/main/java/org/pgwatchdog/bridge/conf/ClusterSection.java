@@ -182,7 +182,7 @@ record ClusterSection(ConfigValues configValues) {
                     "is off, and there are two nodes: when one fails, the other releases"
                             + " the virtual IP",
                     "a third node, which needs no database; witness_store"
-                            + " (docs/two-hosts.md); or on, in which case a network partition can"
+                            + " (docs/failover/two-hosts.md); or on, in which case a network partition can"
                             + " result in two leaders");
         }
     }

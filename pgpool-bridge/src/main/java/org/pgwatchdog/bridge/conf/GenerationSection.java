@@ -106,7 +106,7 @@ record GenerationSection(ConfigValues configValues) {
                             + " this node refuses the recoveries of other nodes; without the second, their"
                             + " clients keep writing during a recovery here",
                     "bridge_recovery_begin_command, and \"pgwatchdog recovery begin\" in"
-                            + " recovery_2nd_stage_command (docs/online-recovery.md)");
+                            + " recovery_2nd_stage_command (docs/pgpool/online-recovery.md)");
         }
     }
 

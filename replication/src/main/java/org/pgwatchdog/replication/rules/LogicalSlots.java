@@ -59,8 +59,8 @@ public final class LogicalSlots {
                         Code.LOGICAL_SLOT_AT_RISK,
                         "a switchover or failover would lose its " + describe(names),
                         primary.server().version() >= FAILOVER_SINCE
-                                ? "use failover slots (docs/logical-replication.md)"
-                                : "before a switchover, let the consumers catch up (docs/logical-replication.md)");
+                                ? "use failover slots (docs/operate/logical-replication.md)"
+                                : "before a switchover, let the consumers catch up (docs/operate/logical-replication.md)");
     }
 
     private static Trouble notSynchronized(Report standby, Report primary, List<String> plain) {
@@ -114,7 +114,7 @@ public final class LogicalSlots {
                                 + describe(names)
                                 + " of backend "
                                 + former.backend()
-                                + ", so logical replication has stopped; see docs/logical-replication.md");
+                                + ", so logical replication has stopped; see docs/operate/logical-replication.md");
     }
 
     /// The value of `synchronized_standby_slots` for a primary: the slots of all standbys that a failover could

@@ -29,7 +29,7 @@ abstract class ConfigureCommand extends DaemonCommand {
     private static final String PROCEDURE =
             "It shows the differences, has every server validate the change, and reloads the servers. It also"
                     + " repairs stopped servers. If a host is down, the exit code is 1, and that host applies the"
-                    + " stored change when it returns (docs/postgresql-configuration.md).";
+                    + " stored change when it returns (docs/operate/postgresql-configuration.md).";
 
     @Option(
             names = "--dry-run",

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
             "Shows why the virtual IP moved or the PostgreSQL primary changed.",
             "Without arguments, it explains the more recent of these two changes. It prints the reason,"
                     + " the duration of each step, and the events of all reachable nodes in one timeline. Run it on any node"
-                    + " (docs/explain.md)."
+                    + " (docs/diagnose/explain.md)."
         },
         footer = {
             "  pgwatchdog explain",

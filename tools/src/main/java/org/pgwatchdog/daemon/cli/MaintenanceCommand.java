@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
             "Turns maintenance mode on or off in the whole cluster.",
             "In this mode, pgwatchdog does not promote, start, stop, rewind or fence PostgreSQL, so you can do that"
                     + " yourself. The virtual IP still moves, and backends are still detached and attached. The mode"
-                    + " requires manage_replication = on, and lasts across restarts (docs/maintenance.md)."
+                    + " requires manage_replication = on, and lasts across restarts (docs/operate/maintenance.md)."
         },
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {MaintenanceCommand.On.class, MaintenanceCommand.Off.class},

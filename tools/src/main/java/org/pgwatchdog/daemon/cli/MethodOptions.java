@@ -15,7 +15,7 @@ final class MethodOptions {
             names = "--vip-method",
             paramLabel = "METHOD",
             description =
-                    "How both addresses are moved: aws_route_table, aws_secondary_ip, aws_eip or aws_route53 on AWS (docs/aws.md), and otherwise address or command. Separate several methods by commas.")
+                    "How both addresses are moved: aws_route_table, aws_secondary_ip, aws_eip or aws_route53 on AWS (docs/aws/aws.md), and otherwise address or command. Separate several methods by commas.")
     private @Nullable String vipMethod;
 
     @Option(

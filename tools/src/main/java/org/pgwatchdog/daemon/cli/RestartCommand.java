@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
             "Restarts all PostgreSQL servers, one at a time.",
             "Use it after you have changed a parameter that needs a restart, or installed a minor version, on every host."
                     + " It checks that the hosts agree, restarts the standbys, and then restarts the primary, with a"
-                    + " switchover if that is possible and loses no unlogged data or logical replication slot. Open sessions end (docs/maintenance.md)."
+                    + " switchover if that is possible and loses no unlogged data or logical replication slot. Open sessions end (docs/operate/maintenance.md)."
         },
         footer = {"  pgwatchdog database restart --dry-run", "  pgwatchdog database restart"})
 final class RestartCommand extends DaemonCommand {

@@ -125,7 +125,7 @@ final class SetupCommand implements Callable<Integer> {
             description =
                     "All nodes of the cluster, for a Pgpool-II that has no watchdog configuration."
                             + " Use the same list on each host. In a cluster that was created with --primary, a"
-                            + " changed list adds or replaces one host (docs/hosts.md).")
+                            + " changed list adds or replaces one host (docs/operate/hosts.md).")
     private List<String> nodes = new ArrayList<>();
 
     @Option(
@@ -210,7 +210,8 @@ final class SetupCommand implements Callable<Integer> {
 
     @Option(
             names = "--json",
-            description = "Print the result as JSON, for configuration tools (docs/automation.md).")
+            description =
+                    "Print the result as JSON, for configuration tools (docs/operate/automation.md).")
     private boolean json;
 
     @Option(

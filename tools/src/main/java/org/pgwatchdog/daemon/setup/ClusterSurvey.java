@@ -73,7 +73,7 @@ record ClusterSurvey(List<Server> servers) {
                     "--primary names this host, but the cluster already exists on "
                             + member.get().host()
                             + ". To add this host to that cluster as a standby, use --join instead of"
-                            + " --primary (docs/hosts.md)");
+                            + " --primary (docs/operate/hosts.md)");
         }
     }
 
@@ -95,7 +95,7 @@ record ClusterSurvey(List<Server> servers) {
                     "PostgreSQL has refused the login of this host on "
                             + described(refusing)
                             + ". Check the key. If this host has a new name or address, first run setup on each"
-                            + " existing host (docs/hosts.md)");
+                            + " existing host (docs/operate/hosts.md)");
         }
         if (primaries.size() != 1) {
             throw new SetupRefusal(

@@ -65,7 +65,7 @@ record Configuration(
         if (isNode && release.equals(Optional.of(OldRelease.V3_2))) {
             throw new SetupRefusal(
                     poolFile
-                            + " is for Pgpool-II 3.2, whose watchdog is not supported; see docs/migration.md");
+                            + " is for Pgpool-II 3.2, whose watchdog is not supported; see docs/pgpool/migration.md");
         }
         boolean isLegacy = isNode && !release.equals(Optional.of(OldRelease.V3_5_TO_4_1));
         if (release.isEmpty() || isLegacy) {

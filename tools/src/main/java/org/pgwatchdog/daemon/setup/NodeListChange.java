@@ -25,7 +25,7 @@ import org.pgwatchdog.daemon.control.ControlRequest;
 /// @param after the list of `--nodes`
 /// @param status empty if the daemon is stopped
 record NodeListChange(List<String> before, List<String> after, Optional<Status> status) {
-    private static final String PAGE = " (docs/hosts.md)";
+    private static final String PAGE = " (docs/operate/hosts.md)";
 
     /// Whether `--nodes` was given for a cluster with `manage_replication` whose backends are the hosts of its nodes.
     static boolean appliesTo(Configuration conf, SetupRequest request) {

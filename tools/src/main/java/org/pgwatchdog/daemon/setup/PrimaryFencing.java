@@ -131,7 +131,7 @@ record PrimaryFencing(Configuration conf, Host host, SetupRequest request, List<
                 notes.add(
                         "no systemd unit starts the PostgreSQL in "
                                 + data
-                                + ": see docs/safety.md for what has to run before it starts");
+                                + ": see docs/failover/safety.md for what has to run before it starts");
                 continue;
             }
             FenceDropIn dropIn = new FenceDropIn(unit.get(), state, data);

@@ -8,17 +8,18 @@ import org.pgwatchdog.daemon.cli.CommandReference;
 
 /// The reference pages of the manual describe the current program. `-Dreference.rewrite=true` rewrites their generated parts.
 final class ReferenceTest {
-    private static final ReferencePage EVENTS = new ReferencePage("docs/events.md");
-    private static final ReferencePage METRICS = new ReferencePage("docs/metrics.md");
+    private static final ReferencePage EVENTS = new ReferencePage("docs/reference/events.md");
+    private static final ReferencePage METRICS = new ReferencePage("docs/reference/metrics.md");
 
     @Test
     void commandsAreCurrent() throws IOException {
-        new ReferencePage("docs/commands.md").assertCurrent(CommandReference.markdown());
+        new ReferencePage("docs/reference/commands.md").assertCurrent(CommandReference.markdown());
     }
 
     @Test
     void parametersAreCurrent() throws IOException {
-        new ReferencePage("docs/parameters.md").assertCurrent(ParameterReference.markdown());
+        new ReferencePage("docs/reference/parameters.md")
+                .assertCurrent(ParameterReference.markdown());
     }
 
     @Test

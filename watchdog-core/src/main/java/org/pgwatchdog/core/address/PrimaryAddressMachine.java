@@ -10,7 +10,7 @@ import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.WatchdogConfig;
 
-/// Decides when this host has the primary address (docs/primary-address.md).
+/// Decides when this host has the primary address (docs/connect/primary-address.md).
 ///
 /// The address is assigned when the server is the writable primary and the [Claim] finds no obstacle. Its lease is the server's
 /// permit to accept writes, so the kernel removes it even if this process hangs. If the permit does not expire, and in

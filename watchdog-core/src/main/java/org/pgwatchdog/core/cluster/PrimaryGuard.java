@@ -14,7 +14,7 @@ import org.pgwatchdog.core.message.PrimaryRole;
 import org.pgwatchdog.core.model.MonotonicTime;
 
 /// Each node's side of primary fencing: tracks the local backends that this node can fence, and whether they may accept
-/// writes (docs/safety.md, "Fencing of the primary"). The leader permits its own backends for the duration of its lease. Every
+/// writes (docs/failover/safety.md, "Fencing of the primary"). The leader permits its own backends for the duration of its lease. Every
 /// other node uses the permit that the leader sends in each beacon ([PrimaryPermits]).
 ///
 /// This class does nothing when a permit expires, because the driver knows the expiry time and enforces it. For

@@ -13,7 +13,7 @@ import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 
-/// The leader's side of primary fencing (docs/safety.md, "Fencing of the primary"). A *permit* is a time-limited permission to
+/// The leader's side of primary fencing (docs/failover/safety.md, "Fencing of the primary"). A *permit* is a time-limited permission to
 /// accept writes. This class decides which backend gets one, tracks when each node's permit expires, and determines
 /// when another backend may be promoted.
 ///

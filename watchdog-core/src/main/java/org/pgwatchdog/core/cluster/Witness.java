@@ -13,7 +13,7 @@ import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.core.model.WitnessRecord;
 import org.pgwatchdog.core.model.WitnessStanding;
 
-/// The third member of a cluster of two: a record in a store that changes only by comparison (docs/two-hosts.md).
+/// The third member of a cluster of two: a record in a store that changes only by comparison (docs/failover/two-hosts.md).
 ///
 /// The store decides nothing. Each node applies a voter's rules to the record and writes the result, which succeeds only if the
 /// record is still the one it has seen. A leader does so while the other node gives it no promises. It counts the promise from

@@ -3,7 +3,7 @@ package org.pgwatchdog.core.effect;
 /// The event codes of the core. A code is stable, whereas the text of an event is meant for people and may change. The
 /// simulator counts the codes to prove that its runs reach them.
 ///
-/// The comments of the constants are written for operators, because `ReferenceTest` copies them to docs/events.md.
+/// The comments of the constants are written for operators, because `ReferenceTest` copies them to docs/reference/events.md.
 public enum NoticeCode {
     /// The watchdog state of this node has changed, for example from standby to leader.
     STATE_CHANGED,

@@ -11,7 +11,7 @@ import org.pgwatchdog.core.model.MonotonicTime;
 /// I/O. The first event must be `Started`, when the listeners are up.
 ///
 /// On the wire it behaves as a native node. Where native nodes are unsafe it is stricter, as listed in
-/// docs/deviations.md.
+/// docs/development/deviations.md.
 public final class LegacyWatchdog implements StepwiseCore<LegacyEvent, LegacyEffect> {
     private final LegacyNode node;
     private final LegacyMachine machine;

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.pgwatchdog.core.model.WatchdogState;
 
-/// The legal transitions between local states, with their triggers. [Machine] refuses all others, and docs/fsm.mmd is
+/// The legal transitions between local states, with their triggers. [Machine] refuses all others, and docs/development/fsm.mmd is
 /// drawn from this list.
 public final class Transitions {
     /// The states in which a node takes part in the cluster.

@@ -3,7 +3,7 @@ package org.pgwatchdog.core.message;
 import java.util.List;
 
 /// What a node reports about the PostgreSQL servers of its own host that it can keep from accepting writes
-/// (docs/safety.md, "Fencing of the primary"). Backends are numbered as in pgpool.conf.
+/// (docs/failover/safety.md, "Fencing of the primary"). Backends are numbered as in pgpool.conf.
 ///
 /// @param guarded the backends that it can stop
 /// @param primaries those of them that run as a primary, suspended ones included

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 /// What a leader tells a node about the databases that this node guards: which may accept writes as the primary, and for
-/// how long (docs/safety.md, "Fencing of the primary").
+/// how long (docs/failover/safety.md, "Fencing of the primary").
 ///
 /// @param answered the beacon whose answer the leader has received last
 /// @param rest how long the permit lasts from when the node answered that beacon; zero if there is no new permit;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What the witness store of two nodes holds: the vote and promise of a third member (docs/two-hosts.md).
+/// What the witness store of two nodes holds: the vote and promise of a third member (docs/failover/two-hosts.md).
 ///
 /// @param vote its vote, and its promise, which each reader counts from when it first saw this version
 /// @param enrolled the nodes that have written to this store, in order. It counts only when both have: then it is the same

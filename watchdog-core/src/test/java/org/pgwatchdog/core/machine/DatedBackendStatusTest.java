@@ -33,7 +33,7 @@ import org.pgwatchdog.core.model.WatchdogConfig;
 import org.pgwatchdog.core.model.WatchdogState;
 
 /// Safety rule S6 for the backends: among nodes with leases each word about them is dated by a term, the
-/// latest counts, and nothing begins before a majority knows (docs/bridge-reference.md).
+/// latest counts, and nothing begins before a majority knows (docs/pgpool/bridge-reference.md).
 final class DatedBackendStatusTest {
     private static final FailoverRequest ORDER = detach(0, FailoverRequest.CONFIRMED);
     private static final FailoverOperation BEGUN = Failovers.operation(0, 7, detach(0, 0));

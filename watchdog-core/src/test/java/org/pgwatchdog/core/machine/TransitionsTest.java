@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /// The transition table and its picture.
 final class TransitionsTest {
-    private static final Path PICTURE = Path.of("..", "docs", "fsm.mmd");
+    private static final Path PICTURE = Path.of("..", "docs", "development/fsm.mmd");
 
     @Test
     void noArrowStandsTwice() {

@@ -8,7 +8,7 @@ import org.pgwatchdog.wire.json.JsonObject;
 import org.pgwatchdog.wire.json.JsonWriter;
 
 /// The JSON object `PgWatchdog` in the backends' status: the version of that status, and the failover that was in
-/// progress (docs/protocol/peer.md). Never sent to native nodes.
+/// progress (docs/development/protocol/peer.md). Never sent to native nodes.
 public final class BookMarkPayload {
     private static final String TERM = "BookTerm";
     private static final String NUMBER = "BookNumber";

@@ -17,7 +17,7 @@ import org.pgwatchdog.wire.json.JsonObject;
 import org.pgwatchdog.wire.json.JsonReader;
 import org.pgwatchdog.wire.json.JsonWriter;
 
-/// The JSON object `PgWatchdog` in node info, beacon and candidacy (docs/protocol/peer.md). A value in an unknown form
+/// The JSON object `PgWatchdog` in node info, beacon and candidacy (docs/development/protocol/peer.md). A value in an unknown form
 /// counts as absent, so that the packets of later releases are not refused.
 public final class ExtensionPayload {
     static final String OBJECT = "PgWatchdog";

@@ -15,7 +15,7 @@ import org.pgwatchdog.wire.json.JsonObject;
 import org.pgwatchdog.wire.json.JsonWriter;
 
 /// The objects `Databases` and `Permit` within `PgWatchdog`: which databases a node guards, and what its leader permits them
-/// (docs/protocol/peer.md). An object in an unknown form counts as absent.
+/// (docs/development/protocol/peer.md). An object in an unknown form counts as absent.
 final class PrimaryPayload {
     private static final String DATABASES = "Databases";
     private static final String PERMIT = "Permit";

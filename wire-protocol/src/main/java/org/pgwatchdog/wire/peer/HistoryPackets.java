@@ -1,6 +1,6 @@
 package org.pgwatchdog.wire.peer;
 
-/// The two packets with which pgwatchdog nodes ask each other for their event history (docs/protocol/peer.md). They are
+/// The two packets with which pgwatchdog nodes ask each other for their event history (docs/development/protocol/peer.md). They are
 /// not a [org.pgwatchdog.core.message.PeerMessage]: no decision depends on them, and the core never sees them. Native
 /// and older nodes ignore them, as all unknown types.
 public final class HistoryPackets {

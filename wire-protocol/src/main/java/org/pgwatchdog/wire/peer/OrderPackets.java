@@ -1,6 +1,6 @@
 package org.pgwatchdog.wire.peer;
 
-/// The two packets with which one pgwatchdog node has another act on its database (docs/protocol/peer.md). As
+/// The two packets with which one pgwatchdog node has another act on its database (docs/development/protocol/peer.md). As
 /// [HistoryPackets], they never reach the core, and native and older nodes ignore them.
 public final class OrderPackets {
     /// The type byte of the order.

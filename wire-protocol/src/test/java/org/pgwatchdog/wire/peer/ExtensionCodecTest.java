@@ -26,7 +26,7 @@ import org.pgwatchdog.core.model.VipReach;
 import org.pgwatchdog.core.model.VoteRecord;
 import org.pgwatchdog.core.model.WatchdogState;
 
-/// What nodes with leases add to node info, beacon and candidacy (docs/protocol/peer.md).
+/// What nodes with leases add to node info, beacon and candidacy (docs/development/protocol/peer.md).
 final class ExtensionCodecTest {
     /// Without its closing brace.
     private static final String NODE_INFO =

@@ -25,7 +25,7 @@ record AccessRulesCheck(NodeSubject subject) {
             "restrict that rule, or add rules for your clients to pg_hba.conf and run pgwatchdog setup --update-access. If it is"
                     + " intended, end the rule's line with \"# "
                     + PoolRules.POOL_ONLY
-                    + "\"; a superuser must also be named in the rule. Do the same on each host (docs/clients.md)";
+                    + "\"; a superuser must also be named in the rule. Do the same on each host (docs/connect/clients.md)";
 
     List<CheckFinding> look() {
         PgpoolConf conf = PgpoolConf.read(subject.files());

@@ -111,7 +111,7 @@ record FencingCheck(WatchdogSettings settings, Path root) {
         if (unit.isEmpty()) {
             return unfenced(
                     name + "the program that starts PostgreSQL",
-                    "run " + FenceDropIn.SCRIPT + " before each start (docs/safety.md)");
+                    "run " + FenceDropIn.SCRIPT + " before each start (docs/failover/safety.md)");
         }
         FenceDropIn wanted = new FenceDropIn(unit.get(), stateDirectory(), data);
         Path file = root.resolve(wanted.file());

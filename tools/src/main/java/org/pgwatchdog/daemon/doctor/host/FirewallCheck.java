@@ -103,7 +103,7 @@ public record FirewallCheck(WatchdogSettings settings) {
             return skipped(
                     "firewalld could not be asked ("
                             + outcome.lastLine()
-                            + "); run this command as root, or see docs/ports.md");
+                            + "); run this command as root, or see docs/operate/ports.md");
         }
         return finding(parse(outcome.printed()), neededPorts(), FirewallCheck::portsOf);
     }
@@ -204,6 +204,6 @@ public record FirewallCheck(WatchdogSettings settings) {
                         + closed.stream()
                                 .map(port -> " --add-port=" + port)
                                 .collect(Collectors.joining())
-                        + " && firewall-cmd --reload; docs/ports.md says which sources need each port");
+                        + " && firewall-cmd --reload; docs/operate/ports.md says which sources need each port");
     }
 }

@@ -18,7 +18,7 @@ record GuardCheck(NodeSubject subject, VipGuards guards) {
                     + " the daemon's unit, and specify the socket in the daemon's environment ("
                     + VipGuards.SERVICE_VARIABLE
                     + "); in a container set vip_bound_to_process = on; until then a new leader must"
-                    + " wait until the lease expires (docs/safety.md)";
+                    + " wait until the lease expires (docs/failover/safety.md)";
 
     List<CheckFinding> look() {
         Optional<String> reason = guards.whyMayLinger(subject.vip());

@@ -56,7 +56,7 @@ record NetworkChecks(WatchdogSettings settings, SuspendedServers suspended) {
                                     + node.wdPort()
                                     + "; if that node has been retired, remove it from the"
                                     + " configuration of all other nodes, because until then it counts for the"
-                                    + " quorum (docs/hosts.md)");
+                                    + " quorum (docs/operate/hosts.md)");
             case TcpProbe.Silent(var limit) ->
                     fail(
                             where

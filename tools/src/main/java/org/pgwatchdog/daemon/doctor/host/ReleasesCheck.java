@@ -56,7 +56,7 @@ record ReleasesCheck(NodeSubject subject, DaemonView daemon) {
                                 "no other node has joined this one, whose Pgpool-II is of release "
                                         + release
                                         + ": built-in watchdogs of that release use another protocol",
-                                "if the other nodes are such watchdogs, see \"Choosing the protocol\" in docs/legacy.md"))
+                                "if the other nodes are such watchdogs, see \"Choosing the protocol\" in docs/pgpool/legacy.md"))
                 .orElse(skipped("no other node has joined this one"));
     }
 

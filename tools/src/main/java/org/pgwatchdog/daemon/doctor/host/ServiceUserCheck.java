@@ -25,6 +25,6 @@ final class ServiceUserCheck {
                                         + " as root, so the owner of that directory could gain the"
                                         + " privileges of root",
                                 "run pgwatchdog and Pgpool-II as the user of PostgreSQL"
-                                        + " (docs/security.md)"));
+                                        + " (docs/operate/security.md)"));
     }
 }
