@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.daemon.setup.AccessRequest;
 import org.pgwatchdog.daemon.setup.MethodRequest;
@@ -235,21 +234,10 @@ final class SetupCommand implements Callable<Integer> {
             throw new BadConfiguration(
                     refusal.lines().stream().map(line -> "pgwatchdog setup: " + line).toList());
         }
-        List<String> lines = new ArrayList<>();
-        Consumer<String> print = json ? lines::add : out::println;
-        plan.report().forEach(print);
-        if (!isDryRun) {
-            plan.write().forEach(print);
-        }
         if (json) {
-            out.println(plan.toJson().put("dryRun", isDryRun).put("report", lines));
+            out.println(plan.runForJson(isDryRun));
         } else {
-            out.println(
-                    "next: "
-                            + (isDryRun && plan.changesHost()
-                                    ? "the same without --dry-run"
-                                    : plan.next()));
-            plan.lastWarning().ifPresent(warning -> out.println("warning: " + warning));
+            plan.runAndPrint(isDryRun, out::println);
         }
         out.flush();
         return 0;

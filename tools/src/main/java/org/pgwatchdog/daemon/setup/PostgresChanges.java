@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,7 @@ final class PostgresChanges {
     private final List<FileChange> files = new ArrayList<>();
     private final List<SetupPlan.Action> actions = new ArrayList<>();
     private final List<String> restarts = new ArrayList<>();
+    private final Set<String> summary = new LinkedHashSet<>();
     private boolean lacking;
     private boolean startsLast;
 
@@ -121,6 +123,11 @@ final class PostgresChanges {
 
     List<SetupPlan.Action> actions() {
         return actions;
+    }
+
+    /// What the [#actions] change, for the [SetupSummary].
+    List<String> summary() {
+        return List.copyOf(summary);
     }
 
     /// The units of the servers that need a restart.
@@ -308,6 +315,7 @@ final class PostgresChanges {
                 };
         actions.add(reload.incidental());
         if (!isStandby && has(lacks, Prerequisites.Place.ROLE)) {
+            summary.add("pgwatchdog's roles in PostgreSQL");
             actions.add(() -> {
                 passwords.grant(needs, lacks);
                 return "done: the SQL statements above were executed";
@@ -373,6 +381,8 @@ final class PostgresChanges {
     }
 
     private void orderCopy(LocalServer server) {
+        summary.add(
+                server.data().path() + " (to be REPLACED by a base backup when pgwatchdog starts)");
         actions.add(() -> {
             server.orderCopy();
             return "scheduled: a base backup of the primary into "

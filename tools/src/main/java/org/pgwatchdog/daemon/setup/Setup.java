@@ -50,6 +50,7 @@ public final class Setup {
     private Optional<ShutdownUnit> shutdownUnit = Optional.empty();
     private List<Path> obsolete = List.of();
     private Optional<NodeListChange> listChange = Optional.empty();
+    private String newRole = "";
     private boolean changesUnits;
     private boolean poolIsReady;
     private boolean poolListensEverywhere;
@@ -149,6 +150,7 @@ public final class Setup {
         replication.addTo(own, nodes, notes);
         if (replication.isNew()) {
             requireTls(own);
+            newRole = roleOf(nodes.get(node.id()));
         }
         Map<String, String> forPool = new LinkedHashMap<>(replication.forPool());
         if (NodeListChange.appliesTo(conf, request)) {
@@ -282,6 +284,12 @@ public final class Setup {
         return request.replication().primary().filter(name::equalsIgnoreCase).isPresent();
     }
 
+    private String roleOf(String name) {
+        return isPrimary(name)
+                ? "with the primary of a new cluster"
+                : "with a standby of " + request.replication().primary().orElseThrow();
+    }
+
     private void introduce(List<String> nodes, OwnNode node) {
         report.add("pgpool: " + conf.poolFile() + pool.map(Setup::shown).orElse(", not running"));
         report.add(
@@ -349,7 +357,6 @@ public final class Setup {
         shutdownUnit.ifPresent(actions::add);
         obsolete.forEach(
                 file -> actions.add(() -> DurableFiles.delete(file) ? "removed: " + file : ""));
-        actions.add(SetupPlan.Action.telling(key::announcement));
         var plan =
                 new SetupPlan(
                         report,
@@ -357,13 +364,25 @@ public final class Setup {
                         actions,
                         next(postgres, result.settings(), due),
                         aws.actions().stream().map(action -> action.by(reader)).toList(),
-                        aws.lastWarning());
+                        aws.lastWarning(),
+                        summary(result.settings(), postgres));
         return new Draft(
                 nextInService(plan)
                         .filter(_ -> isInService(postgres, result.settings()))
                         .map(plan::withNext)
                         .orElse(plan),
                 new ConflictCheck(request, host, conf, result.settings(), poolListensEverywhere));
+    }
+
+    private SetupSummary summary(WatchdogSettings settings, PostgresChanges postgres) {
+        List<String> changes = new ArrayList<>(postgres.summary());
+        shutdownUnit.ifPresent(_ -> changes.add("the unit pgwatchdog-shutdown (enabled)"));
+        obsolete.forEach(file -> changes.add(file + " (removed)"));
+        if (!aws.actions().isEmpty()) {
+            changes.add("the AWS resources that are listed above");
+        }
+        return new SetupSummary(
+                SetupSummary.describe(settings, newRole), changes, key.announcement());
     }
 
     /// The next step on a host that is in service, if that host needs less than a start of all services.

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.pgwatchdog.command.Account;
 import org.pgwatchdog.daemon.json.JsonOut;
@@ -20,7 +21,8 @@ public record SetupPlan(
         List<Action> actions,
         String next,
         List<Action> preparations,
-        Optional<String> lastWarning) {
+        Optional<String> lastWarning,
+        SetupSummary summary) {
     /// Something to do when the files are written.
     interface Action {
         /// Does it.
@@ -61,15 +63,52 @@ public record SetupPlan(
 
     /// The same plan with another next step.
     SetupPlan withNext(String step) {
-        return new SetupPlan(report, files, actions, step, preparations, lastWarning);
+        return new SetupPlan(report, files, actions, step, preparations, lastWarning, summary);
     }
 
     SetupPlan withReport(List<String> lines) {
-        return new SetupPlan(lines, files, actions, next, preparations, lastWarning);
+        return new SetupPlan(lines, files, actions, next, preparations, lastWarning, summary);
     }
 
-    /// The result for a configuration tool. `command` is the shell command in `next`, if it has one.
-    public JsonOut toJson() {
+    /// Prints the details, makes the changes unless this is a dry run, and prints the summary and the next step.
+    public void runAndPrint(boolean isDryRun, Consumer<String> out) throws IOException {
+        ReportSections planned = ReportSections.of(report);
+        planned.details().forEach(out);
+        ReportSections done;
+        try {
+            done = ReportSections.of(isDryRun ? List.of() : write());
+        } catch (IOException e) {
+            planned.remarks().forEach(out);
+            throw e;
+        }
+        done.details().forEach(out);
+        out.accept("");
+        summary.lines(files.stream().map(FileChange::file).distinct().toList(), isDryRun)
+                .forEach(out);
+        planned.remarks().forEach(out);
+        done.remarks().forEach(out);
+        shownKey(isDryRun).ifPresent(out);
+        out.accept("next: " + (isDryRun && changesHost() ? "the same without --dry-run" : next));
+        lastWarning.ifPresent(warning -> out.accept("warning: " + warning));
+    }
+
+    /// Makes the changes unless this is a dry run, and returns the result for a configuration tool.
+    public JsonOut runForJson(boolean isDryRun) throws IOException {
+        List<String> lines = new ArrayList<>(report);
+        if (!isDryRun) {
+            lines.addAll(write());
+        }
+        shownKey(isDryRun).ifPresent(lines::add);
+        return toJson().put("dryRun", isDryRun).put("report", lines);
+    }
+
+    /// A dry run does not store the key that it has generated.
+    private Optional<String> shownKey(boolean isDryRun) {
+        return Optional.of(summary.key()).filter(text -> !isDryRun && !text.isEmpty());
+    }
+
+    /// `command` is the shell command in `next`, if it has one.
+    private JsonOut toJson() {
         return new JsonOut()
                 .put("changed", changesHost())
                 .put("files", files.stream().map(change -> change.file().toString()).toList())
@@ -88,7 +127,7 @@ public record SetupPlan(
             delegated.add(change.by(delegates.forLocation(change.file())));
             delegated.getLast().requirePermission();
         }
-        return new SetupPlan(report, delegated, actions, next, preparations, lastWarning);
+        return new SetupPlan(report, delegated, actions, next, preparations, lastWarning, summary);
     }
 
     /// Makes the preparations, writes all files, and then does the rest.

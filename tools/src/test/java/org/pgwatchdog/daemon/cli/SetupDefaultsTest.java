@@ -314,6 +314,37 @@ class SetupDefaultsTest {
     }
 
     @Test
+    void outputEndsWithASummary() {
+        assertThat(summary(THREE, "--primary=192.0.2.8", "--asynchronous", "--dry-run"))
+                .contains(
+                        "with a standby of 192.0.2.8",
+                        "replication: asynchronous",
+                        "would change: ")
+                .endsWith("next: the same without --dry-run\n");
+        assertThat(summary(THREE, "--dry-run")).contains("replication: not managed");
+
+        String first = summary(THREE, PRIMARY);
+
+        assertThat(first)
+                .containsSubsequence(
+                        "host: 127.0.0.1, one of 3 nodes, with the primary of a new cluster",
+                        "replication: synchronous",
+                        "changed: ",
+                        root + "/etc/pgpool2",
+                        "\nwarning: the key is weak",
+                        "\nnext: ");
+        assertThat(first.lines()).hasSizeLessThan(15);
+        assertThat(summary(THREE, PRIMARY))
+                .contains("changed: nothing", "replication: synchronous")
+                .doesNotContain("with the primary");
+    }
+
+    private String summary(String... options) {
+        String output = setup(0, options);
+        return output.substring(output.indexOf("\nSummary"));
+    }
+
+    @Test
     void existingClusterKeepsItsBehavior() throws IOException {
         Files.writeString(
                 pool,
