@@ -113,12 +113,16 @@ public final class Rollback {
                 && (wroteTheRecordedTimeline || record.isBypassedBy(Lineage.of(server)));
     }
 
-    /// Whether a failover has begun to replace this primary, which has not taken the record back. Only the recorded successor may follow
-    /// it then. Another standby would confirm commits that the successor lacks, although the record says that it has all of them.
+    /// Whether a failover has recorded a successor for this primary, and the primary has not been promoted again since.
+    static boolean isReplaced(ClusterRecord record, Report primary) {
+        return record.replaced().contains(primary.backend())
+                && primary.timeline() <= record.highestTimelineBesides(record.primary());
+    }
+
+    /// Whether this standby must not follow a replaced primary, as only the recorded successor may. Another standby would confirm
+    /// commits that the successor lacks, although the record says that it has all of them.
     static boolean isReservedForSuccessor(ClusterRecord record, Report primary, int standby) {
-        return standby != record.primary()
-                && record.replaced().contains(primary.backend())
-                && primary.timeline() <= record.timeline();
+        return standby != record.primary() && isReplaced(record, primary);
     }
 
     /// Why this server must not follow that primary, be rewound or be replaced automatically; [Trouble#NONE] if it may.

@@ -453,7 +453,9 @@ public final class Upkeep {
             ClusterView view, Report own, Optional<Report> source, WalHistory history) {
         if (primary == backend) {
             order.end();
-            if (view.isAttached(backend) && Rollback.isSuperseded(bindingRecord(), own)) {
+            if (view.isAttached(backend)
+                    && (Rollback.isSuperseded(bindingRecord(), own)
+                            || Rollback.isReplaced(bindingRecord(), own))) {
                 // This begins a failover, which finds the recorded primary.
                 return Step.DETACH;
             }

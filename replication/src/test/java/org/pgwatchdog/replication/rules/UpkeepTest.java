@@ -106,6 +106,15 @@ final class UpkeepTest {
         assertThat(during(1, primary(1, 1, 150))).containsExactly(Step.DETACH);
     }
 
+    /// Backend 2 was the first primary and backend 1 its successor. Neither successor has written the record.
+    @Test
+    void aPrimaryThatTheRecordListsAsReplacedIsDetached() {
+        view = view(1, 0, 1);
+        upkeep.compareWith(new ClusterRecord(9, 0, 1, Set.of(1, 2), Set.of(1, 2)));
+        assertThat(during(1, primary(1, 2, 150))).containsExactly(Step.DETACH);
+        assertThat(during(1, primary(1, 3, 150))).as("promoted again").doesNotContain(Step.DETACH);
+    }
+
     @Test
     void nothingIsRewoundUnlessThePrimaryAnswers() {
         source = silent(0);

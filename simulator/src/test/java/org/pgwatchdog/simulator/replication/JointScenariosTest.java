@@ -2,10 +2,13 @@ package org.pgwatchdog.simulator.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.RecordCopy;
 import org.pgwatchdog.replication.rules.Trouble;
@@ -266,6 +269,32 @@ final class JointScenariosTest {
                     run.pass(5000);
                     assertThat(leader()).isEqualTo(stale);
                     a.host.startDaemon();
+                };
+        assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
+    }
+
+    /// Only the record shows the failover: the successor is lost before it can write the record itself, and the third node restarts.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFailoverThatAMajorityHasForgottenIsCompleted(boolean daemonOfARestarts) {
+        Runnable scenario =
+                () -> {
+                    a.host.isolatedUntil = Long.MAX_VALUE;
+                    world.cluster.networkChanged();
+                    run.passUntil(() -> b.isPrimary() || c.isPrimary());
+                    SimPostgres successor = b.isPrimary() ? b : c;
+                    SimHost third = b.isPrimary() ? c.host : b.host;
+                    world.faults.powerOff(successor);
+                    assertThat(record().replaced()).containsExactly(a.id);
+                    for (SimHost host :
+                            daemonOfARestarts ? List.of(a.host, third) : List.of(third)) {
+                        host.killDaemon();
+                        host.startDaemon();
+                    }
+                    a.host.isolatedUntil = 0;
+                    world.cluster.networkChanged();
+                    run.awaitService(Checker.NOT_WELL, 2 * FAILOVER);
+                    world.faults.powerOn(successor);
                 };
         assertThat(play(Mutant.NONE, 3, scenario)).isEmpty();
     }
