@@ -195,6 +195,10 @@ public final class EngineLimits {
     /// Time after which such a leader forgets that it ran the command.
     public static final Duration COMMAND_MEMORY = Duration.ofMinutes(2);
 
+    /// Time that a leader waits for the effect of an interrupted failover if replication is managed. Unlike a command, such a
+    /// failover takes no further step once its node has lost the lead.
+    static final Duration MANAGED_PATIENCE = Duration.ofSeconds(2);
+
     /// Longest search for a primary. `search_primary_node_timeout = 0` natively means no limit; here it means this one.
     public static final Duration SEARCH_MAX = Duration.ofHours(1);
 

@@ -83,9 +83,13 @@ final class FailoverExecutor {
     /// it lost the lead and regained it.
     private Optional<Duration> patience(FailoverTask fresh, Optional<Duration> resume) {
         boolean recent = state.now().since(abandonedAt).compareTo(EngineLimits.COMMAND_MEMORY) < 0;
-        return recent && isAbandoned(fresh) && resume.isEmpty()
-                ? Optional.of(EngineLimits.COMMAND_MEMORY_PATIENCE)
-                : resume;
+        Optional<Duration> forCommand =
+                recent && isAbandoned(fresh) && resume.isEmpty()
+                        ? Optional.of(EngineLimits.COMMAND_MEMORY_PATIENCE)
+                        : resume;
+        return state.isReplicationManaged()
+                ? forCommand.map(_ -> EngineLimits.MANAGED_PATIENCE)
+                : forCommand;
     }
 
     private boolean isAbandoned(FailoverTask current) {
