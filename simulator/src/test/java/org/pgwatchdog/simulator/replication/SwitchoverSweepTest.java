@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// One host loses power at any moment of a switchover from backend 0 to backend 1. The other two must continue without it, with all
+/// A fault occurs at any moment of a switchover from backend 0 to backend 1. The cluster must continue with all
 /// acknowledged commits. Times are milliseconds.
 @Tag("slow")
 final class SwitchoverSweepTest {
@@ -18,7 +18,10 @@ final class SwitchoverSweepTest {
     /// Long enough for the former primary to follow its successor.
     private static final long LAST = 6000;
 
-    private static final long OUTAGE_MAX = 45_000;
+    private static final long OUTAGE_MAX = 20_000;
+
+    /// The leader first waits for the reply to the promotion.
+    private static final long OUTAGE_WITHOUT_SUCCESSOR_MAX = 45_000;
 
     /// How many runs each moment gets. The leader's host changes from run to run.
     private static final int ROUNDS = Integer.getInteger("joint.sweeps", 1);
@@ -39,6 +42,26 @@ final class SwitchoverSweepTest {
         assertThat(failures).isEmpty();
     }
 
+    /// The former leader keeps running, and the next one completes the switchover.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
+    void aHandoverOfTheLeadershipDoesNotUndoTheSwitchover(int seed) {
+        World world = new World(seed, Mutant.NONE, _ -> Plan.scripted(3));
+        JointRun run = new JointRun(world);
+        Runnable scenario =
+                () -> {
+                    JointNode leader = run.cluster.leadingNode().orElseThrow();
+                    int nextLeader = (run.leader().id + 1 + seed % 2) % 3;
+                    leader.core.handOverTo(nextLeader);
+                    leader.switchOver(1);
+                    run.awaitService(Checker.NOT_WELL, 10_000);
+                    assertThat(run.leader().id).isEqualTo(nextLeader);
+                    assertThat(run.cluster.primary()).isEqualTo(1);
+                    assertThat(world.checker.promotions()).isEqualTo(1);
+                };
+        assertThat(run.run(scenario)).isEmpty();
+    }
+
     private static Optional<String> play(long seed, int leader, int lost, long delay) {
         World world = new World(seed, Mutant.NONE, _ -> Plan.scripted(3));
         JointRun run = new JointRun(world);
@@ -55,7 +78,9 @@ final class SwitchoverSweepTest {
                     world.log("FAULT host " + lost + " stays off");
                     world.faults.powerOff(world.databases.get(lost));
                     world.cluster.networkChanged();
-                    run.awaitService(Checker.NOT_WELL, OUTAGE_MAX);
+                    run.awaitService(
+                            Checker.NOT_WELL,
+                            lost == 1 ? OUTAGE_WITHOUT_SUCCESSOR_MAX : OUTAGE_MAX);
                     world.faults.powerOn(world.databases.get(lost));
                 });
         if (Long.getLong("joint.seed") != null) {

@@ -474,6 +474,7 @@ public final class PrimaryPermits {
             orderly = request.has(FailoverRequest.CONFIRMED) && reports.runsAsPrimary(old);
             cluster.lease().askSoon();
         }
+        orderly &= !hasLostHostOf(old);
         boolean replaceable = isReplaceable();
         if (replaceable && !successorsTold) {
             // A standby that is promoted before it has its permit is suspended until the next
@@ -482,6 +483,13 @@ public final class PrimaryPermits {
             cluster.lease().askSoon();
         }
         return replaceable;
+    }
+
+    /// Whether the node of this backend has been without a permit for several seconds. The server is then suspended or gone, so its
+    /// shutdown cannot finish. The life check would take much longer to report the loss of that node.
+    private boolean hasLostHostOf(int backend) {
+        return isLimited()
+                && cluster.now().hasReached(permittedUntil(backend).laterOf(since).plus(END_MAX));
     }
 
     /// Gives the old primary of a switchover more time for its shutdown. A report that arrives too late has no effect, because
