@@ -334,7 +334,7 @@ final class Nemesis {
     }
 
     /// Whether votes may be deleted now. Not during a pause: promises then last for minutes, but a voter that has lost
-    /// its votes refuses to vote only for the length of a lease (docs/failover/safety.md).
+    /// its votes refuses to vote only for the length of a lease (docs/development/leases-and-permits.md).
     private boolean mayForget() {
         return cluster.hosts.stream().noneMatch(SimHost::isPaused);
     }

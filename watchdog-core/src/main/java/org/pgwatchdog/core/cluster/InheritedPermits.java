@@ -8,7 +8,7 @@ import org.pgwatchdog.core.model.Durations;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 
-/// Determines when the permits of earlier leaders have expired (docs/failover/safety.md, "Why two primaries never accept writes").
+/// Determines when the permits of earlier leaders have expired (docs/development/leases-and-permits.md, "Why two primaries never accept writes").
 ///
 /// A permit never outlasts the lease of its leader, and that lease never outlasts the promises of a majority. Each node
 /// therefore reports how long its promises to other leaders, and the permits that it has granted itself, may still last.

@@ -17,7 +17,7 @@ import org.pgwatchdog.core.model.VoterMemory;
 import org.pgwatchdog.core.model.WatchdogState;
 
 /// The votes and promises of the local node, and what it may vote and promise now (safety rules S1 and S6,
-/// docs/failover/safety.md). A vote, and the answer to a beacon, is a promise to support no other node for as long as the
+/// docs/development/leases-and-permits.md). A vote, and the answer to a beacon, is a promise to support no other node for as long as the
 /// lease of the asking node may last. It is stored before it is sent.
 ///
 /// Without a lease in the configuration this node consents to everything, as native nodes do.

@@ -3,7 +3,7 @@ package org.pgwatchdog.core.message;
 import java.time.Duration;
 import org.pgwatchdog.core.model.VoteRecord;
 
-/// The lease state that a pgwatchdog node reports about itself (docs/failover/safety.md). Every node reports its last vote and
+/// The lease state that a pgwatchdog node reports about itself (docs/development/leases-and-permits.md). Every node reports its last vote and
 /// promise. A leader or candidate also reports the term that it claims, the promise that it requests, and the term that
 /// it has released.
 ///

@@ -12,7 +12,7 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.QuorumStatus;
 import org.pgwatchdog.core.model.VoteRecord;
 
-/// The decisions on which safety rests: leases, promises, votes and terms (docs/failover/safety.md). Pure. Nodes in
+/// The decisions on which safety rests: leases, promises, votes and terms (docs/development/leases-and-permits.md). Pure. Nodes in
 /// service always use [#STANDARD]. The only other implementations are the simulator's mutants: each has one
 /// rule wrong, and the simulator's checkers must notice.
 public interface SafetyRules {
