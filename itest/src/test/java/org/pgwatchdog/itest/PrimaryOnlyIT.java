@@ -22,14 +22,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 
-/// `docs/connect/primary-only.md` on the README's cluster: what the clients of Pgpool-II see.
+/// `docs/connect/clients.md` on the README's cluster: what the clients of Pgpool-II see.
 @RequiresSystemd
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(Steps.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @RunsDatabases
 class PrimaryOnlyIT {
-    private static final String PAGE = "connect/primary-only.md";
+    private static final String PAGE = "connect/clients.md";
 
     private InstalledCluster cluster;
 
