@@ -226,7 +226,7 @@ public final class MetricsText {
         List<PoolConfig.Backend> all = status.backends().configured();
         gauges(
                 "backend_up",
-                "1 while Pgpool-II uses this PostgreSQL server, 0 if it is marked as down.");
+                "1 while this PostgreSQL server is attached, 0 if it is marked as down.");
         for (int id = 0; id < all.size(); id++) {
             switch (status.statusOf(id)) {
                 case "up", "waiting" -> sample(labelsOf(id, all), 1);
