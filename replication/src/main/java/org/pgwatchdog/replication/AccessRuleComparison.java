@@ -24,7 +24,7 @@ record AccessRuleComparison(String user, Set<InetAddress> hosts) {
                                     "pg_hba.conf was not compared, because the role "
                                             + user
                                             + " may not read the primary's rules",
-                                    "compare the files yourself, or see \"What the comparison reads\" in existing-server.md")
+                                    "compare the files yourself, or see \"What the comparison reads\" in docs/start/existing-server.md")
                             .about(ConfigurationCopy.HBA));
         }
         if (local.accessRules().isEmpty()) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// The files of the whole repository, for tests that read them as text.
 final class Checkout {
     static final Path ROOT = Path.of("..");
-    private static final Set<String> NOT_OURS = Set.of("target", ".git");
+    private static final Set<String> NOT_OURS = Set.of("target", ".git", "__pycache__");
 
     private Checkout() {}
 

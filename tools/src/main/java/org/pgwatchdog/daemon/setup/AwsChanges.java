@@ -76,7 +76,7 @@ final class AwsChanges {
                 lastWarning =
                         Optional.of(
                                 "this host is on Amazon EC2, where clients CANNOT reach an address that is assigned with vip_method = 'address'."
-                                        + " On every host, run setup again with an AWS method, such as --vip-method aws_route_table --edit-aws; see aws.md");
+                                        + " On every host, run setup again with an AWS method, such as --vip-method aws_route_table --edit-aws; see docs/aws/aws.md");
             }
             return;
         }

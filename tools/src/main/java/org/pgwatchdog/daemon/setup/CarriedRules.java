@@ -39,7 +39,7 @@ record CarriedRules(String text, List<String> notes) {
             conversion.unsupported().forEach(rule -> lines.add("  " + rule));
             lines.add(
                     "nothing was changed. Rewrite these rules, or add --skip-unsupported-rules to have Pgpool-II refuse"
-                            + " their clients, or write pool_hba.conf yourself; see \"Access rules\" in existing-server.md");
+                            + " their clients, or write pool_hba.conf yourself; see \"Access rules\" in docs/start/existing-server.md");
             throw new SetupRefusal(lines);
         }
         List<String> notes = new ArrayList<>();
@@ -50,7 +50,7 @@ record CarriedRules(String text, List<String> notes) {
         if (!server.admitsRemoteClients()) {
             notes.add(
                     "warning: pg_hba.conf admits no remote clients, so no application can log in through the virtual IP"
-                            + " yet; see \"Who can log in\" in clients.md");
+                            + " yet; see \"Who can log in\" in docs/connect/clients.md");
         }
         return new CarriedRules(conversion.text(checkRole, needed), notes);
     }

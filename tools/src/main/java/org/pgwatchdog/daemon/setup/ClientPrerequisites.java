@@ -52,7 +52,7 @@ final class ClientPrerequisites {
         if (isAsked && !opens) {
             report.add(
                     "note: pg_hba.conf decides who can log in at the primary address, and setup adds no rule for clients to"
-                            + " it; see \"Who can log in\" in clients.md");
+                            + " it; see \"Who can log in\" in docs/connect/clients.md");
         }
         Optional<String> address =
                 settings.primaryIp()

@@ -54,7 +54,7 @@ record OwnLines(Configuration conf, OwnFile own) {
         }
         if (asked.size() < configured.size()) {
             throw new SetupRefusal(
-                    "--nodes cannot remove a host; see \"Remove a host\" in hosts.md");
+                    "--nodes cannot remove a host; see \"Remove a host\" in docs/operate/hosts.md");
         }
         return asked;
     }

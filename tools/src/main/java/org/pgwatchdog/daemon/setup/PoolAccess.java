@@ -88,7 +88,7 @@ final class PoolAccess {
         if (!server.admitsRemoteClients()) {
             throw new SetupRefusal(
                     "pg_hba.conf admits no remote clients, so Pgpool-II would refuse all applications. First add a rule"
-                            + " for each of them; see \"Who can log in\" in clients.md");
+                            + " for each of them; see \"Who can log in\" in docs/connect/clients.md");
         }
         carry(server);
         if (!isEnabled()) {

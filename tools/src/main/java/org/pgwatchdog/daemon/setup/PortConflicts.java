@@ -89,7 +89,7 @@ record PortConflicts(Path proc, boolean isFirstRun) {
 
     private Conflict conflict(NodePort port, Path process) {
         return new Conflict(
-                "%s is in use by %s (process %s). Stop that program, or choose another port; see ports.md"
+                "%s is in use by %s (process %s). Stop that program, or choose another port; see docs/operate/ports.md"
                         .formatted(
                                 port.text(),
                                 CommandOutcome.printable(read(process, "comm")),

@@ -289,7 +289,7 @@ final class PostgresChanges {
                 startsLast = true;
                 report.add(
                         "warning: start pgwatchdog on the other hosts before you start it here. Without a majority of"
-                                + " the nodes, pgwatchdog suspends the primary after one minute; see existing-server.md");
+                                + " the nodes, pgwatchdog suspends the primary after one minute; see docs/start/existing-server.md");
             }
         }
         clients.sharing(server).forEach(action -> actions.add(action.incidental()));

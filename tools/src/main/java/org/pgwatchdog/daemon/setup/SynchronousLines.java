@@ -40,7 +40,7 @@ record SynchronousLines(Configuration conf, SetupRequest request, int nodes, Lis
             notes.add(
                     "replication_synchronous stays off, so a failover can lose acknowledged commits. "
                             + (hasThirdVote()
-                                    ? "To turn it on, see data-safety.md"
+                                    ? "To turn it on, see docs/failover/data-safety.md"
                                     : "It needs a third node or --witness"));
         }
     }

@@ -28,7 +28,7 @@ record WitnessLines(Configuration conf, SetupRequest request, List<String> notes
                 notes.add(
                         "primary_fencing, replication_synchronous and "
                                 + HALF_VOTES
-                                + " are kept. Without a third vote, review them; see two-hosts.md");
+                                + " are kept. Without a third vote, review them; see docs/failover/two-hosts.md");
             }
             return;
         }
