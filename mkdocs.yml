@@ -90,7 +90,9 @@ nav:
       - development/benchmarks.md
       - development/bridge.md
       - development/deviations.md
+      - development/diagnostics.md
       - development/leases-and-permits.md
+      - development/operations.md
       - development/pgpool-releases.md
       - development/primary-address.md
       - development/reachability-details.md
