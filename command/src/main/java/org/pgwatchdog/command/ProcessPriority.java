@@ -134,10 +134,10 @@ public final class ProcessPriority {
                         && Waits.until(AUTOGROUP_MAX, AUTOGROUP_PAUSE, () -> write(file));
     }
 
+    /// A channel reports the kernel's `EAGAIN` as zero bytes, whereas a stream would throw an unchecked exception.
     private static boolean write(Path autogroup) {
-        try {
-            Files.writeString(autogroup, Integer.toString(NICE), StandardOpenOption.WRITE);
-            return true;
+        try (var channel = Files.newByteChannel(autogroup, StandardOpenOption.WRITE)) {
+            return channel.write(StandardCharsets.US_ASCII.encode(Integer.toString(NICE))) > 0;
         } catch (IOException e) {
             LOG.debug("could not raise the priority of this session", e);
             return false;

@@ -55,7 +55,7 @@ final class HouseRulesTest {
             LocalServer 3: temporary files
             PeriodFile 1: a modification time that may be lost
             PermitFile 2: valid only until the next boot
-            ProcessPriority 2: a file in /proc
+            ProcessPriority 1: a file in /proc
             ProgramShell 1: the output of a program
             RestartMark 1: a file in /run
             RestartNote 2: valid only until the next boot
