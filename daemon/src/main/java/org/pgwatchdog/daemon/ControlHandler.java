@@ -163,13 +163,25 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
         return switchover(to, Optional.of(cause));
     }
 
+    /// The same with a last check, which runs when the successor has been found fit.
+    CompletionStage<ControlAnswer> handOverIf(
+            NodeId to, String cause, Supplier<Optional<String>> objection) {
+        return switchover(Optional.of(to), Optional.of(cause), objection);
+    }
+
     private CompletionStage<ControlAnswer> switchover(Optional<NodeId> to, Optional<String> cause) {
+        return switchover(to, cause, Optional::empty);
+    }
+
+    private CompletionStage<ControlAnswer> switchover(
+            Optional<NodeId> to, Optional<String> cause, Supplier<Optional<String>> objection) {
         return inBackground(
                 "switchover",
                 () -> {
                     LeaderChoice choice = services.chooseLeader(to, cause.isPresent());
-                    if (choice.refusal().isPresent()) {
-                        return ControlAnswer.failed(choice.refusal().get());
+                    Optional<String> refusal = choice.refusal().or(objection);
+                    if (refusal.isPresent()) {
+                        return ControlAnswer.failed(refusal.get());
                     }
                     return throughCore(client ->
                                     new Event.SwitchoverRequested(client, choice.target(), cause))

@@ -162,7 +162,8 @@ public final class Daemon {
                                 notices,
                                 commands),
                         controlHandler);
-        this.databases = new DatabaseServices(nodeForDatabases(options), bridge);
+        this.databases =
+                new DatabaseServices(nodeForDatabases(options), bridge, controlHandler::handOverIf);
         this.localKey = localKeyOf(options);
         KeyRequests.register(peers, localKey);
         this.stack = stackFor(options, controlHandler);
@@ -322,6 +323,7 @@ public final class Daemon {
         databases.open();
         stack.start(takeOnOrRemoveVip());
         databases.fencing().report();
+        databases.follower().use(settings);
         guards.whyMayLinger(vip).ifPresent(this::sayThatAddressMayLinger);
         offer(new Event.AddressMayOverlap(escalation.mayOverlap()));
         InterfaceReport network = interfaces.start();
@@ -457,6 +459,7 @@ public final class Daemon {
             escalation.use(guarded(wiring));
         }
         watches.use(next);
+        databases.follower().use(next);
         databases.primaryAddress().ifPresent(PrimaryAddress::reloaded);
         stack.use(next);
     }

@@ -24,6 +24,7 @@ import org.pgwatchdog.daemon.configuration.ClusterConfiguration;
 import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.failover.FencedDatabases;
+import org.pgwatchdog.daemon.failover.ManagedHosts;
 import org.pgwatchdog.daemon.failover.ManagedReplication;
 import org.pgwatchdog.daemon.failover.OrderJson;
 import org.pgwatchdog.daemon.failover.ReplicationStatus;
@@ -33,6 +34,8 @@ import org.pgwatchdog.daemon.parameters.ParameterReport;
 import org.pgwatchdog.daemon.parameters.ParameterWatch;
 import org.pgwatchdog.daemon.peer.PeerRequests;
 import org.pgwatchdog.daemon.placement.LocalServers;
+import org.pgwatchdog.daemon.placement.PrimaryFollower;
+import org.pgwatchdog.daemon.placement.SwitchoverHandover;
 import org.pgwatchdog.daemon.primary.AddressRequests;
 import org.pgwatchdog.daemon.readiness.FailoverReadiness;
 import org.pgwatchdog.daemon.readiness.NodeCondition;
@@ -63,6 +66,7 @@ final class DatabaseServices implements AutoCloseable {
     private final ClusterConfiguration configuration;
     private final FailoverReadiness readiness;
     private final ParameterWatch parameters;
+    private final PrimaryFollower follower;
     private final Optional<PrimaryAddress> primaryAddress;
 
     /// What the services need of their node.
@@ -81,7 +85,8 @@ final class DatabaseServices implements AutoCloseable {
             NoticeLog notices) {}
 
     /// Starts nothing, and does not use the core yet.
-    DatabaseServices(Node node, NodeBridge bridge) throws StartupFailure {
+    DatabaseServices(Node node, NodeBridge bridge, PrimaryFollower.Handover handover)
+            throws StartupFailure {
         WatchdogSettings settings = node.settings().get();
         this.node = node;
         this.records = new RecordMembers(settings, node.peers());
@@ -124,7 +129,23 @@ final class DatabaseServices implements AutoCloseable {
         readiness.contribute(parameters::findings);
         this.primaryAddress = primaryAddressOf(new AddressRequests(node.peers()));
         primaryAddress.ifPresent(address -> readiness.contribute(address::takeoverFindings));
+        this.follower = followerOf(bridge, handover);
         bridge.pool().ifPresent(this::connect);
+    }
+
+    private PrimaryFollower followerOf(NodeBridge bridge, PrimaryFollower.Handover handover) {
+        NodeId local = node.settings().get().cluster().localId();
+        return new PrimaryFollower(
+                new PrimaryFollower.Node(
+                        node.settings(),
+                        node.snapshot(),
+                        node.core(),
+                        handover,
+                        () -> records.local().record().primary(),
+                        node.notices()),
+                replication.map(managed ->
+                        new ManagedHosts(
+                                local, managed, readiness, bridge.pool().orElseThrow().clients())));
     }
 
     /// Adds the references to services that were created later than their users.
@@ -134,6 +155,8 @@ final class DatabaseServices implements AutoCloseable {
             pool.useReplication(managed);
             managed.maintenance().governs(fencing);
             managed.useEvidence(readiness);
+            pool.bridge().beforeChange(follower::beforePoolChange);
+            managed.useHandover(new SwitchoverHandover(follower, node.peers(), pool.clients()));
             managed.beforePromotion(configuration::beforePromotion);
             readiness.contribute(configuration::findings);
         });
@@ -251,6 +274,10 @@ final class DatabaseServices implements AutoCloseable {
         return parameters.report();
     }
 
+    PrimaryFollower follower() {
+        return follower;
+    }
+
     FencedDatabases fencing() {
         return fencing;
     }
@@ -321,6 +348,7 @@ final class DatabaseServices implements AutoCloseable {
     public void close() {
         CloseAll.run(
                 () -> primaryAddress.ifPresent(PrimaryAddress::close),
+                follower::close,
                 readiness::close,
                 configuration::close,
                 parameters::close,

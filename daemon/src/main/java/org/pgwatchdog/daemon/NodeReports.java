@@ -193,7 +193,7 @@ record NodeReports(
                 history.notices().problems(),
                 figures.uptime(),
                 address.map(Supplier::get)
-                        .map(one ->
-                                one.withOutage(outages.atPrimaryAddress(one, ofPrimary.get()))));
+                        .map(one -> one.withOutage(outages.atPrimaryAddress(one, ofPrimary.get()))),
+                databases.follower().separatedNode(cluster));
     }
 }

@@ -10,7 +10,6 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.drift.DriftWatch;
 import org.pgwatchdog.daemon.ending.HostWatch;
 import org.pgwatchdog.daemon.ending.LeaderEligibility;
-import org.pgwatchdog.daemon.placement.PrimaryFollower;
 import org.pgwatchdog.daemon.reach.PeerVipReports;
 import org.pgwatchdog.daemon.reach.Reachability;
 import org.pgwatchdog.daemon.reach.WatchedNode;
@@ -18,14 +17,12 @@ import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.daemon.wiring.AwsWiring;
 
 /// The monitors of a node, besides those of its peers: whether the virtual IP leads here ([DriftWatch]), what this host
-/// can reach ([Reachability]), whether the host is about to end ([HostWatch]), and on whose host the primary runs
-/// ([PrimaryFollower]). Thread-safe; only [#close()] blocks.
+/// can reach ([Reachability]), and whether the host is about to end ([HostWatch]). Thread-safe; only [#close()] blocks.
 final class Watches implements AutoCloseable {
     private final DriftWatch drift;
     private final Reachability reachability;
     private final HostWatch host;
     private final LeaderEligibility standingAside;
-    private final PrimaryFollower primary;
     private final Supplier<WatchdogSettings> settings;
 
     /// Creates the monitors without starting them.
@@ -66,12 +63,6 @@ final class Watches implements AutoCloseable {
                                 standingAside,
                                 settings.get().peers().protocol() == WatchdogSettings.Protocol.V4,
                                 notices));
-        primary =
-                new PrimaryFollower(
-                        settings,
-                        stack::snapshot,
-                        (node, cause) -> handOver.apply(Optional.of(node), cause),
-                        notices);
     }
 
     /// Starts the monitors and returns at once. Their findings are reported and never stop the start.
@@ -79,7 +70,6 @@ final class Watches implements AutoCloseable {
         drift.start();
         reachability.start();
         host.watch(isHostWatched(settings.get()));
-        primary.use(settings.get());
     }
 
     /// Only with AWS methods: elsewhere requests to AWS's metadata address would be unexpected.
@@ -93,7 +83,6 @@ final class Watches implements AutoCloseable {
         reachability.use(next);
         drift.pardon();
         host.watch(isHostWatched(next));
-        primary.use(next);
     }
 
     LeaderEligibility eligibility() {
@@ -114,6 +103,6 @@ final class Watches implements AutoCloseable {
 
     @Override
     public void close() {
-        CloseAll.run(primary::close, host::close, drift::close, reachability::close);
+        CloseAll.run(host::close, drift::close, reachability::close);
     }
 }

@@ -66,6 +66,24 @@ public interface Cluster {
     /// @return why not; empty if it is done
     Optional<String> switchOver(int successor);
 
+    /// Whether the leadership moves to the host of a new primary, so that a successor on the leader's host saves a move. Returns at
+    /// once.
+    default boolean leaderFollowsPrimary() {
+        return false;
+    }
+
+    /// Hands the leadership over to the node of the successor, before a switchover that has passed its last check.
+    ///
+    /// @return whether that was attempted. The request must then be sent to the leader again, because even a refusal takes time
+    default boolean handOverForSwitchover(int old, int successor) {
+        return false;
+    }
+
+    /// Whether the previous leader has just checked this switchover, and has handed over for it. True only once.
+    default boolean takeOverSwitchover(int old, int successor) {
+        return false;
+    }
+
     /// Tells the leader's core that the shutdown of the primary is making progress, so that a switchover waits for it. Returns at
     /// once.
     default void shutdownProgressed(int backend) {}

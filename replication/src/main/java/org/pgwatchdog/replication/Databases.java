@@ -237,6 +237,11 @@ final class Databases implements AutoCloseable {
                 : cluster.send(order).orElseGet(() -> Reply.failed(order.backend(), "no answer"));
     }
 
+    /// Whether the leader follows the primary, and can stay on this host if this backend is promoted.
+    boolean savesLeaderMove(int backend) {
+        return isHere(backend) && cluster.leaderFollowsPrimary();
+    }
+
     /// What the nodes know about the failovers of running primaries.
     RepeatedFailovers repeatedFailovers() {
         return repeatedFailovers;

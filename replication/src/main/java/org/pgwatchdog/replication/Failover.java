@@ -66,6 +66,7 @@ final class Failover {
         if (!cluster.hasDaemon(wish.lost())) {
             succession.unfenced();
         }
+        succession.preferBesideLeader(databases::savesLeaderMove);
     }
 
     /// Shortens the wait for reports from the lost primary and from detached backends, because these servers have

@@ -315,7 +315,7 @@ public final class Replication implements AutoCloseable {
                 case RESTART_PRIMARY ->
                         new Restarts(databases, cluster)
                                 .ofPrimary(Switchover.prepared(order, this::carryOut).backend());
-                case LEAVE -> drain.grant(order.backend(), () -> switchOver(order));
+                case LEAVE -> leave(order);
                 case CHECK_SWITCHOVER, CHECK_LEAVE -> {
                     requireIdleLeader();
                     yield new SwitchoverCheck(databases, cluster, order).run();
@@ -325,6 +325,14 @@ public final class Replication implements AutoCloseable {
         } catch (StepFailure e) {
             return Reply.failed(-1, e.trouble());
         }
+    }
+
+    /// While the request waits for its turn, the switchover of another host can move the leadership.
+    private Reply leave(Order request) throws StepFailure {
+        boolean led = cluster.leads();
+        return drain.grant(
+                request.backend(),
+                () -> led && !cluster.leads() ? carryOut(request) : switchOver(request));
     }
 
     private void requireIdleLeader() throws StepFailure {
@@ -344,12 +352,17 @@ public final class Replication implements AutoCloseable {
         if (!switching.compareAndSet(false, true)) {
             throw StepFailure.of("another switchover is in progress");
         }
+        Switchover.Outcome outcome;
         try {
-            return new Switchover(databases, cluster, progress).run(prepared);
+            outcome = new Switchover(databases, cluster, progress).run(prepared);
         } finally {
             switchedTo = -1;
             switching.set(false);
         }
+        return switch (outcome) {
+            case Switchover.Outcome.Ended(Reply reply) -> reply;
+            case Switchover.Outcome.HandedOver(Order checked) -> carryOut(checked);
+        };
     }
 
     private void watch() {

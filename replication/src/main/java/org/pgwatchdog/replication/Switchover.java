@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.pgwatchdog.command.time.TimeLimit;
 import org.pgwatchdog.replication.planned.Preparation;
+import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.Report;
 
 /// An operator's change of the primary, on the leader: checks the conditions once more, then has the cluster do it. Blocks.
@@ -17,6 +18,14 @@ record Switchover(Databases databases, Cluster cluster, SwitchoverProgress progr
 
     /// How long the leader itself waits for a standby. The shutdown unit of earlier releases gives up after a minute.
     private static final Duration OWN_PREPARATION = Duration.ofSeconds(30);
+
+    /// How the part of this node has ended.
+    sealed interface Outcome {
+        record Ended(Reply reply) implements Outcome {}
+
+        /// The node that leads after the attempt must carry out this request.
+        record HandedOver(Order request) implements Outcome {}
+    }
 
     /// Prepares a request unless its sender has done that. A sender of an earlier release waits only for a fixed time, after which
     /// the operator no longer expects a change.
@@ -43,17 +52,39 @@ record Switchover(Databases databases, Cluster cluster, SwitchoverProgress progr
     }
 
     /// @param request a prepared [Order.Kind#SWITCH_OVER], or [Order.Kind#LEAVE] if the host of the primary is shutting down
-    Reply run(Order request) throws StepFailure {
+    Outcome run(Order request) throws StepFailure {
+        if (isTakenOver(request.backend(), request.other())) {
+            return execute(request, request.backend(), request.other());
+        }
         Reply check = new SwitchoverCheck(databases, cluster, request).run();
         Reply.LastPrimary primary = check.lastPrimary();
         if (primary == null) {
-            return check;
+            return new Outcome.Ended(check);
         }
         if (check.busy()) {
             throw StepFailure.of(check.text() + "; see pgwatchdog status");
         }
         int old = primary.report().backend();
         int successor = check.report().backend();
+        return cluster.handOverForSwitchover(old, successor)
+                ? new Outcome.HandedOver(new Order(request.kind(), old, successor, "", true))
+                : execute(request, old, successor);
+    }
+
+    /// Clients are already waiting, so only the two servers are checked again. A third one could delay the check for seconds.
+    private boolean isTakenOver(int old, int successor) {
+        if (!cluster.takeOverSwitchover(old, successor)) {
+            return false;
+        }
+        ClusterView view = cluster.view();
+        return view.primary() == old
+                && view.isAttached(successor)
+                && !cluster.isInMaintenance()
+                && databases.look(old).is(Report.State.PRIMARY)
+                && databases.look(successor).streamsFrom(old);
+    }
+
+    private Outcome execute(Order request, int old, int successor) throws StepFailure {
         progress.reset();
         Optional<String> refusal = cluster.switchOver(successor);
         if (refusal.isPresent() && !succeedsLater(old, successor)) {
@@ -63,7 +94,7 @@ record Switchover(Databases databases, Cluster cluster, SwitchoverProgress progr
             throw StepFailure.of(
                     "backend " + successor + " has not become the primary; see pgwatchdog events");
         }
-        return done(old, successor, request.kind() != Order.Kind.LEAVE);
+        return new Outcome.Ended(done(old, successor, request.kind() != Order.Kind.LEAVE));
     }
 
     /// The bridge answers every caller within a fixed time, but continues the switchover.

@@ -208,6 +208,8 @@ record SwitchoverCheck(Databases databases, Cluster cluster, Order request) {
                                         .thenComparing(one -> one.backend() != request.other())
                                         .thenComparing(one ->
                                                 !ReportFindings.isFullySuitable(one, primary))
+                                        .thenComparing(
+                                                one -> !databases.savesLeaderMove(one.backend()))
                                         .thenComparingLong(one -> one.lagBehind(primary)))
                         .toList();
         if (standbys.isEmpty()) {

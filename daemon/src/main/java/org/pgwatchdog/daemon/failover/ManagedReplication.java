@@ -21,6 +21,7 @@ import org.pgwatchdog.core.message.FailoverRequest;
 import org.pgwatchdog.core.model.ClusterSnapshot;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.daemon.peer.PeerRequests;
+import org.pgwatchdog.daemon.placement.SwitchoverHandover;
 import org.pgwatchdog.daemon.record.RecordMembers;
 import org.pgwatchdog.daemon.status.NoticeLog;
 import org.pgwatchdog.database.LocalServer;
@@ -126,6 +127,16 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
     /// Bases the prediction and the choice of a successor on this evidence.
     public void useEvidence(EvidenceSource source) {
         cluster.useEvidence(source);
+    }
+
+    /// Lets a switchover move the leadership.
+    public void useHandover(SwitchoverHandover handover) {
+        cluster.useHandover(handover);
+    }
+
+    /// Waits half a second at most.
+    boolean runsAsPrimary(int backend) {
+        return replication.report(backend).is(Report.State.PRIMARY);
     }
 
     /// Sets a step that runs before a server of this host is promoted. It may block for a short time.

@@ -34,6 +34,7 @@ import org.pgwatchdog.daemon.peer.PendingReply;
 import org.pgwatchdog.daemon.peer.RequestFailure;
 import org.pgwatchdog.daemon.peer.RequestFailure.Reason;
 import org.pgwatchdog.daemon.placement.BackendHosts;
+import org.pgwatchdog.daemon.placement.SwitchoverHandover;
 import org.pgwatchdog.daemon.restart.RestartMark;
 import org.pgwatchdog.database.MaintenanceMarker;
 import org.pgwatchdog.replication.Cluster;
@@ -77,6 +78,7 @@ final class NodeCluster implements Cluster, Nodes {
 
     private final AtomicBoolean recordApplies = new AtomicBoolean();
     private volatile Optional<EvidenceSource> evidence = Optional.empty();
+    private volatile Optional<SwitchoverHandover> handover = Optional.empty();
     private volatile Runnable beforePromotion = () -> {};
 
     private record Beside(Set<NodeId> nodes, long at) {}
@@ -363,8 +365,29 @@ final class NodeCluster implements Cluster, Nodes {
         }
     }
 
+    void useHandover(SwitchoverHandover given) {
+        handover = Optional.of(given);
+    }
+
+    @Override
+    public boolean leaderFollowsPrimary() {
+        return handover.filter(SwitchoverHandover::isOn).isPresent();
+    }
+
+    @Override
+    public boolean handOverForSwitchover(int old, int successor) {
+        return handover.filter(one -> one.handOver(old, successor)).isPresent();
+    }
+
+    @Override
+    public boolean takeOverSwitchover(int old, int successor) {
+        return handover.filter(one -> one.takeOver(old, successor, nodesBeside(old))).isPresent();
+    }
+
     @Override
     public Optional<String> switchOver(int successor) {
+        // The clients may have been waiting since this node took the switchover over.
+        clients.extend(SWITCHOVER_HOLD);
         clients.holdAfterLogins(SWITCHOVER_HOLD);
         Optional<String> refusal = refusal(bridge.switchOver(successor));
         clients.releaseWithin(refusal.isPresent() ? Duration.ZERO : POOL_HOLD);

@@ -1,4 +1,3 @@
-/// Keeps the leader on the host of PostgreSQL's primary (`leader_follows_primary`): when to move ([PrimaryPlacement],
-/// pure), and the thread that looks and orders it ([PrimaryFollower]).
+/// Keeps the leader on the host of the primary (`leader_follows_primary`), by the rules in `core.placement`.
 @org.jspecify.annotations.NullMarked
 package org.pgwatchdog.daemon.placement;

@@ -36,6 +36,7 @@ import org.pgwatchdog.vip.Region;
 /// @param problems what lasts until somebody corrects a configuration, one line each
 /// @param uptime the time since the daemon has started
 /// @param primaryAddress empty if the cluster has none
+/// @param primaryNode the node on the primary's host, if it should lead but only an operator will move the leadership there
 public record StatusDocument(
         String version,
         ClusterSnapshot cluster,
@@ -51,7 +52,8 @@ public record StatusDocument(
         Instant at,
         List<NoticeLog.Problem> problems,
         Duration uptime,
-        Optional<PrimaryAddressReport> primaryAddress) {
+        Optional<PrimaryAddressReport> primaryAddress,
+        Optional<NodeId> primaryNode) {
     public StatusDocument {
         suspicions = List.copyOf(suspicions);
         problems = List.copyOf(problems);
@@ -141,7 +143,8 @@ public record StatusDocument(
                 .put("id", leader.id().value())
                 .put("name", leader.name())
                 .put("since", at.minus(leader.inState()))
-                .put("term", cluster.term());
+                .put("term", cluster.term())
+                .putIfPresent("separatedFrom", primaryNode.map(NodeId::value));
     }
 
     private JsonOut quorumJson() {

@@ -583,7 +583,8 @@ class StatusDocumentTest {
                 NOW,
                 List.of(new NoticeLog.Problem("PEER_REFUSED_US", "node 0 refuses this node")),
                 Duration.ofSeconds(90),
-                replication.forecast().map(_ -> PRIMARY_ADDRESS));
+                replication.forecast().map(_ -> PRIMARY_ADDRESS),
+                Optional.empty());
     }
 
     private static JsonObject json(StatusDocument document) {

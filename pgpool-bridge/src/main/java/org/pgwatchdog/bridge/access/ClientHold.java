@@ -107,6 +107,17 @@ public final class ClientHold implements AutoCloseable {
         return true;
     }
 
+    /// Replaces the time limit of the current hold, if there is one.
+    public synchronized void extend(Duration limit) {
+        holds++;
+        releaseWithin(limit);
+    }
+
+    /// Whether Pgpool-II serves a client now.
+    public boolean hasClients() {
+        return children().stream().anyMatch(PoolProcess::hasClient);
+    }
+
     /// Ends the current hold after this time at the latest.
     public synchronized void releaseWithin(Duration limit) {
         long hold = holds;

@@ -20,6 +20,7 @@ record BridgeSection(ConfigValues configValues) {
 
     private static final String FENCING = "primary_fencing";
     private static final String FOLLOWS_PRIMARY = "leader_follows_primary";
+    private static final String AT_PROMOTION = "at_promotion";
     private static final String RECOVERY_BEGIN = "bridge_recovery_begin_command";
     private static final String RECOVERY_END = "bridge_recovery_end_command";
 
@@ -56,7 +57,9 @@ record BridgeSection(ConfigValues configValues) {
     static final List<OwnParameter> OWN =
             List.of(
                     Parameter.choice("bridge_mode", "relay", "off", "managed").clusterWide(),
-                    Parameter.flag(FOLLOWS_PRIMARY, false).appliedByReload().clusterWide(),
+                    Parameter.of(FOLLOWS_PRIMARY, new Kind.FlagOr(AT_PROMOTION), "off")
+                            .appliedByReload()
+                            .clusterWide(),
                     Parameter.flag(FENCING, false).clusterWide(),
                     Parameter.shaped(
                                     "bridge_pcp_host",
@@ -192,8 +195,22 @@ record BridgeSection(ConfigValues configValues) {
         }
     }
 
+    /// False if `leader_follows_primary` has this value, but no effect.
+    static boolean followsAtPromotion(ConfigValues values, BridgeSettings bridge) {
+        return values.text(FOLLOWS_PRIMARY).equals(AT_PROMOTION)
+                && PrimaryOnlySetting.of(values, bridge)
+                && !values.isLegacy();
+    }
+
     /// What needs a primary that the cluster knows, and has none.
     private void judgePrimary(BridgeSettings bridge) {
+        if (configValues.text(FOLLOWS_PRIMARY).equals(AT_PROMOTION)
+                && !followsAtPromotion(configValues, bridge)) {
+            configValues.warning(
+                    FOLLOWS_PRIMARY,
+                    "has no effect, because bridge_primary_only is not in effect",
+                    "on or off");
+        }
         for (String key : List.of(FOLLOWS_PRIMARY, FENCING)) {
             if (!configValues.flag(key)) {
                 continue;

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
 /// @param replication `sr_check_*` and `delay_threshold`
 /// @param failover when backends are detached and attached
 /// @param commands the operator's commands for that
-/// @param leaderFollowsPrimary `leader_follows_primary`
+/// @param leaderFollowsPrimary whether `leader_follows_primary` is `on`
 /// @param primaryFencing `primary_fencing`
 public record BridgeSettings(
         Mode mode,

@@ -60,7 +60,7 @@ final class ClusterWideValues {
             case Kind.Bytes _, Kind.DiskSpace _ ->
                     canonical.endsWith("%") ? canonical : withUnit(Long.parseLong(canonical));
             case Kind.Text _ -> text(parameter.name(), canonical);
-            case Kind.Flag _, Kind.Whole _, Kind.Real _, Kind.Choice _ -> canonical;
+            case Kind.Flag _, Kind.FlagOr _, Kind.Whole _, Kind.Real _, Kind.Choice _ -> canonical;
         };
     }
 

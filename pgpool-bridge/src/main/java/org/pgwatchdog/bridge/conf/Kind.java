@@ -29,6 +29,21 @@ sealed interface Kind {
         }
     }
 
+    /// A Boolean value in any of its spellings, or one further word.
+    record FlagOr(String word) implements Kind {
+        @Override
+        public String valid() {
+            return "on, off or '" + word + "'";
+        }
+
+        @Override
+        public Optional<String> canonical(String text) {
+            return text.strip().equalsIgnoreCase(word)
+                    ? Optional.of(word)
+                    : new Flag().canonical(text);
+        }
+    }
+
     /// A whole number.
     ///
     /// @param orZero whether 0 is valid below `min`, with the meaning "unset"

@@ -87,7 +87,7 @@ record PoolSection(ConfigValues configValues) {
 
     private int scalar(String key) {
         return switch (Parameters.get(key).kind()) {
-            case Kind.Flag _ -> configValues.flag(key) ? 1 : 0;
+            case Kind.Flag _, Kind.FlagOr _ -> configValues.flag(key) ? 1 : 0;
             case Kind.Whole _ -> configValues.whole(key);
             case Kind.Time _ -> seconds(configValues.time(key));
             case Kind.Choice _ -> choiceCode(configValues.text(key));

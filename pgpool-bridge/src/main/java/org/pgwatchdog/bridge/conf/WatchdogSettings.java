@@ -128,6 +128,11 @@ public record WatchdogSettings(
         return PrimaryOnlySetting.of(values(), bridge());
     }
 
+    /// Whether `leader_follows_primary = 'at_promotion'` is in effect.
+    public boolean leaderFollowsAtPromotion() {
+        return BridgeSection.followsAtPromotion(values(), bridge());
+    }
+
     /// `primary_ip`, the address of the writable primary; empty if the cluster has none.
     public Optional<String> primaryIp() {
         return PrimaryAddressSettings.address(values());

@@ -14,12 +14,14 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.bridge.engine.BridgeAction;
 import org.pgwatchdog.bridge.engine.BridgeEngine;
 import org.pgwatchdog.bridge.engine.BridgeEvent;
 import org.pgwatchdog.bridge.engine.EngineSettings;
+import org.pgwatchdog.bridge.engine.PoolChange;
 import org.pgwatchdog.bridge.engine.PoolNotice;
 import org.pgwatchdog.command.time.Task;
 import org.pgwatchdog.core.effect.NoticeLevel;
@@ -51,6 +53,7 @@ public final class PoolBridge implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closed;
     private volatile boolean poolBehind;
+    private volatile Consumer<PoolChange> beforeChange = _ -> {};
 
     /// Writes pgpool's status file, whose disk may hang. Only the latest status waits for its turn.
     private final ThreadPoolExecutor statusFile =
@@ -124,6 +127,12 @@ public final class PoolBridge implements AutoCloseable {
                                 ? BridgeLimits.SIGN_INTERVAL_PRIMARY_ONLY
                                 : BridgeLimits.SIGN_INTERVAL);
         this.thread = Thread.ofPlatform().daemon().name("bridge").unstarted(this::run);
+    }
+
+    /// Sets a step that runs before each change of the local Pgpool-II. It may block, but the engine repeats a change that is not
+    /// answered within four seconds.
+    public void beforeChange(Consumer<PoolChange> step) {
+        beforeChange = step;
     }
 
     /// Starts the bridge. Events that were offered before are handled first.
@@ -239,11 +248,7 @@ public final class PoolBridge implements AutoCloseable {
             case BridgeAction.ChangePool(var change) ->
                     inBackground(
                             "pool-change",
-                            () -> {
-                                PoolAccess.Verdict verdict = accesses.pool().change(change);
-                                return new BridgeEvent.PoolAnswered(
-                                        change, verdict.accepted(), verdict.detail());
-                            },
+                            () -> change(change),
                             fault -> new BridgeEvent.PoolAnswered(change, false, fault));
             case BridgeAction.LeaveStatus(var statuses) ->
                     statusFile.execute(() -> accesses.pool().leaveStatus(statuses));
@@ -266,6 +271,12 @@ public final class PoolBridge implements AutoCloseable {
             case BridgeAction.Answer(var caller, var done, var text) -> answer(caller, done, text);
             case BridgeAction.Tell(var level, var text) -> cluster.tell(level, text);
         }
+    }
+
+    private BridgeEvent change(PoolChange change) {
+        beforeChange.accept(change);
+        PoolAccess.Verdict verdict = accesses.pool().change(change);
+        return new BridgeEvent.PoolAnswered(change, verdict.accepted(), verdict.detail());
     }
 
     private BridgeEvent answerTo(BridgeAction.Question question) {

@@ -35,6 +35,37 @@ class PrimaryOnlySettingTest {
 
     @ParameterizedTest
     @CsvSource({
+        "off, false, false",
+        "true, true, false",
+        "ON, true, false",
+        "At_Promotion, false, true"
+    })
+    void theLeaderFollowsThePrimaryInOneOfTwoWays(String value, boolean always, boolean atPromotion)
+            throws IOException {
+        WatchdogSettings settings =
+                ConfFiles.loaded(directory, ON + "leader_follows_primary = " + value + "\n");
+
+        assertThat(settings.bridge().leaderFollowsPrimary()).isEqualTo(always);
+        assertThat(settings.leaderFollowsAtPromotion()).isEqualTo(atPromotion);
+    }
+
+    @Test
+    void isNeededToFollowThePrimaryAtItsPromotion() throws IOException {
+        var loaded =
+                (SettingsResult.Loaded)
+                        ConfFiles.load(
+                                directory,
+                                ConfFiles.THREE_NODES
+                                        + CLUSTER
+                                        + "leader_follows_primary = 'at_promotion'\n");
+
+        assertThat(loaded.settings().leaderFollowsAtPromotion()).isFalse();
+        assertThat(ConfFiles.shown(directory, loaded.warnings()))
+                .anyMatch(text -> text.contains("bridge_primary_only is not in effect"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "load_balance_mode = on, load_balance_mode is on",
         "manage_replication = off, manage_replication is off",
         "bridge_mode = relay, bridge_mode is not",

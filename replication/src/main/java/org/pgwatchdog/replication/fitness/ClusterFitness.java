@@ -37,6 +37,13 @@ public record ClusterFitness(Evidence evidence) {
                 FindingKind::asLeader);
     }
 
+    /// Whether a node is fit to lead while this backend is the primary, and at least as suitable as the current leader.
+    public boolean canReplaceLeader(int node, int leader, int primary) {
+        Assessment candidate = asLeader(node, primary);
+        return !candidate.isUnfit()
+                && candidate.suitability().compareTo(asLeader(leader, primary).suitability()) <= 0;
+    }
+
     /// Assesses a backend as the primary while all hosts run: the current primary, or the target of a switchover.
     public Assessment asPrimary(int backend) {
         return asPrimary(backend, evidence.hosts());

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -64,6 +65,7 @@ public final class Succession {
     private Wish wish;
     private boolean planned;
     private boolean unfenced;
+    private IntPredicate besideLeader = _ -> false;
     private boolean catchUpFailed;
     private boolean maintenance;
 
@@ -146,6 +148,11 @@ public final class Succession {
     /// Records that the lost primary may still be running, because its host has no pgwatchdog that could fence it.
     public void unfenced() {
         unfenced = wish.lost() >= 0;
+    }
+
+    /// Prefers the backends on the leader's host to standbys that are equal in all other respects, including the LSN.
+    public void preferBesideLeader(IntPredicate backends) {
+        besideLeader = backends;
     }
 
     /// Sets whether this node is in maintenance mode. The mode of the other nodes is taken from the reports.
@@ -726,7 +733,8 @@ public final class Succession {
                 .thenComparingInt(one -> -LogicalSlots.missingOn(one, wish.lastPrimary()).size())
                 .thenComparing(one -> ReportFindings.isFullySuitable(one, wish.lastPrimary()))
                 .thenComparing(replay.byReadiness())
-                .thenComparing(BY_LSN);
+                .thenComparing(BY_LSN)
+                .thenComparing(one -> besideLeader.test(one.backend()));
     }
 
     /// Whether this is the successor that a switchover has prepared. The shutdown of a busy primary leaves it a backlog.

@@ -39,6 +39,22 @@ final class FailoverPriorityRulesTest {
     }
 
     @Test
+    void theLeadersHostWinsOnlyAmongEqualStandbys() {
+        assertThat(withLeaderOnHost2(Map.of(), 100)).isEqualTo(new Step.Promote(2));
+        assertThat(withLeaderOnHost2(Map.of(), 90)).isEqualTo(new Step.Promote(1));
+        assertThat(withLeaderOnHost2(Map.of(1, 5), 100)).isEqualTo(new Step.Promote(1));
+    }
+
+    private static Step withLeaderOnHost2(Map<Integer, Integer> ranks, int itsLsn) {
+        var succession = new Succession(NAMES, AUTOMATIC, ranks(ranks));
+        succession.preferBesideLeader(id -> id == 2);
+        return succession.next(
+                Duration.ofMinutes(1),
+                view(0, 0, 1, 2),
+                List.of(silent(0), cutOff(1, 1, 100), cutOff(2, 1, itsLsn)));
+    }
+
+    @Test
     void priorityZeroIsPromotedOnlyByNameAndWithForce() {
         assertThat(
                         next(

@@ -24,6 +24,7 @@ final class JointNode {
     final SimBridgedPool bridge;
     final SimRoles roles;
     final SimPrimaryAddress address;
+    final SimFollower follower;
     private final World world;
     private final SimFencedDatabase database;
 
@@ -44,6 +45,8 @@ final class JointNode {
         this.address = new SimPrimaryAddress(world, daemon, core, database::writePermission);
         database.onChange = address::review;
         this.roles = new SimRoles(world, this);
+        this.follower = new SimFollower(world, this, pool);
+        bridge.beforeChange = follower::beforePoolChange;
     }
 
     void tick() {
@@ -53,6 +56,10 @@ final class JointNode {
 
     /// Has this leader move the primary to a standby that has passed the checks.
     void switchOver(int successor) {
+        follower.beforeSwitchover(successor, () -> leadSwitchover(successor));
+    }
+
+    private void leadSwitchover(int successor) {
         daemon.leader.switchOver(successor, then -> bridge.switchOver(successor, then));
     }
 

@@ -63,7 +63,7 @@ final class JointRun {
         }
     }
 
-    private void randomFaults() {
+    void randomFaults() {
         world.faults.begin(FAULTS);
         pass(FAULTS);
         Optional<SimPostgres> off = world.faults.endWithOutage();

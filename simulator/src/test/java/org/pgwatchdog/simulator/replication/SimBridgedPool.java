@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.pgwatchdog.bridge.engine.BackendChange;
@@ -13,6 +14,7 @@ import org.pgwatchdog.bridge.engine.BridgeAction;
 import org.pgwatchdog.bridge.engine.BridgeEngine;
 import org.pgwatchdog.bridge.engine.BridgeEvent;
 import org.pgwatchdog.bridge.engine.EngineSettings;
+import org.pgwatchdog.bridge.engine.PoolChange;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.FailoverKind;
 import org.pgwatchdog.core.message.FailoverRequest;
@@ -36,6 +38,10 @@ final class SimBridgedPool {
     private final SimQuestions questions;
     private final SimHostFailureDetector hostFailures;
     private final Map<Long, Consumer<Boolean>> callers = new TreeMap<>();
+
+    /// Runs its second argument when Pgpool-II may be changed.
+    BiConsumer<PoolChange, Runnable> beforeChange = (_, then) -> then.run();
+
     private long lastCaller;
     private long wakeAt = Long.MAX_VALUE;
     private boolean failingOver;
@@ -206,12 +212,7 @@ final class SimBridgedPool {
                 core.offer(new Event.FailoverEnded(id, result, detail));
             }
             case BridgeAction.ChangePool(var change) ->
-                    daemon.after(
-                            world.latency(),
-                            () ->
-                                    offer(
-                                            new BridgeEvent.PoolAnswered(
-                                                    change, pool.request(change), "")));
+                    beforeChange.accept(change, () -> changePool(change));
             case BridgeAction.LeaveStatus(var known) -> pool.leave(known);
             case BridgeAction.Look _ -> daemon.after(world.latency(), () -> offer(pool.look()));
             case BridgeAction.Question question -> questions.ask(question, this::offer);
@@ -238,6 +239,12 @@ final class SimBridgedPool {
                 // The model of Pgpool-II has no sessions, and no follow_primary_command runs.
             }
         }
+    }
+
+    private void changePool(PoolChange change) {
+        daemon.after(
+                world.latency(),
+                () -> offer(new BridgeEvent.PoolAnswered(change, pool.request(change), "")));
     }
 
     private void prepare(BackendChange change, Consumer<Boolean> then) {

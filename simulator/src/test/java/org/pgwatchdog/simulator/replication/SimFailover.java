@@ -60,6 +60,7 @@ final class SimFailover {
         if (!world.plan.fenced()) {
             rules.unfenced();
         }
+        rules.preferBesideLeader(id -> world.followsPrimary && id == daemon.host.id);
         return rules;
     }
 

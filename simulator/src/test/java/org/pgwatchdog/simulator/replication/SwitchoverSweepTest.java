@@ -66,6 +66,7 @@ final class SwitchoverSweepTest {
         World world = new World(seed, Mutant.NONE, _ -> Plan.scripted(3));
         JointRun run = new JointRun(world);
         world.primaryOnly = seed % 2 == 1;
+        world.followsPrimary = seed % 4 == 3;
         Optional<String> complaint =
                 run.run(() -> {
                     if (run.leader().id != leader) {

@@ -27,6 +27,12 @@ final class World {
     /// `bridge_primary_only`; set before the run begins.
     boolean primaryOnly;
 
+    /// `leader_follows_primary = 'at_promotion'`; set before the run begins.
+    boolean followsPrimary;
+
+    /// How often a leader has handed over for that reason.
+    int leaderMoves;
+
     /// `replication_slots_on_standbys`; set before the run begins.
     boolean slotsOnStandbys;
 

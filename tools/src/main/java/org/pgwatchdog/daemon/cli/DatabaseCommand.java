@@ -47,7 +47,7 @@ final class DatabaseCommand extends CommandGroup {
             description = {
                 "Promotes a standby, and turns the current primary into a standby.",
                 "No transaction is lost, but unlogged tables are emptied. Open sessions are terminated, and new connections wait for a"
-                        + " second or two. The virtual IP does not move."
+                        + " second or two. The virtual IP moves only with leader_follows_primary."
             },
             footer = {
                 "  pgwatchdog database switchover",

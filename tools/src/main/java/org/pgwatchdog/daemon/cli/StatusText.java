@@ -73,10 +73,12 @@ final class StatusText {
         Status.Local own = status.local();
         line("node", own.id() + "  " + own.state() + " (" + own.role() + ")");
         if (status.leader()
-                instanceof Status.Leader(int id, String name, String since, long term)) {
+                instanceof
+                Status.Leader(int id, String name, String since, long term, var primaryNode)) {
             line(
                     "leader",
                     id + "  \"" + name + "\"" + since(since) + (term == 0 ? "" : ", term " + term));
+            Optional.ofNullable(primaryNode).ifPresent(node -> separation(id, node));
         } else {
             line("leader", "none", Tone.BAD);
         }
@@ -118,6 +120,15 @@ final class StatusText {
                             + (legacy.lockHolder() ? "; holds the interlock" : "")
                             + (legacy.recovery() ? "; online recovery" : ""));
         }
+    }
+
+    private void separation(int leader, int primaryNode) {
+        more(
+                "not on the primary's host, so the loss of either host interrupts clients. To move it, which terminates the sessions at the virtual IP, run on node "
+                        + leader
+                        + ":",
+                Tone.DOUBTFUL);
+        more("pgwatchdog switchover --to " + primaryNode, Tone.PLAIN);
     }
 
     private void quorum(Status.Quorum quorum) {

@@ -87,7 +87,11 @@ public record Status(
 
     public record Local(int id, String state, String role, long uptimeMs) {}
 
-    public record Leader(int id, String name, String since, long term) {}
+    /// The leader that the node knows.
+    ///
+    /// @param separatedFrom the node on the primary's host, if that node should lead
+    public record Leader(
+            int id, String name, String since, long term, @Nullable Integer separatedFrom) {}
 
     public record Quorum(
             String state,

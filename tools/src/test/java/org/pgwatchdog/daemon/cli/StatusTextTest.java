@@ -48,6 +48,19 @@ class StatusTextTest {
     }
 
     @Test
+    void aLeaderApartFromThePrimaryIsShownWithTheCommand() {
+        String status =
+                json("null", "null", "null", "[]")
+                        .replace("\"leader\":null", "\"leader\":{\"id\":0,\"name\":\"n0\"}");
+
+        assertThat(text(status)).doesNotContain("switchover");
+        assertThat(text(status.replace("\"n0\"", "\"n0\",\"separatedFrom\":2")))
+                .contains(
+                        "not on the primary's host",
+                        "0:\n          pgwatchdog switchover --to 2\n");
+    }
+
+    @Test
     void zoneAndOutsideAreShownWhereTheyAreWatched() {
         String zone =
                 "{\"name\":\"us-east-1a\",\"state\":\"impaired\",\"messages\":[\"power\",\"cooling\"],"

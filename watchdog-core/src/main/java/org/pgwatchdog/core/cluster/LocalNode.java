@@ -2,6 +2,8 @@ package org.pgwatchdog.core.cluster;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.core.event.Event;
+import org.pgwatchdog.core.model.BackendStatuses;
 import org.pgwatchdog.core.model.MonotonicTime;
 import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.core.model.QuorumStatus;
@@ -36,6 +38,8 @@ public final class LocalNode {
     private int refusals;
     private boolean lingers;
     private boolean overlaps;
+    private boolean prefersPrimaryHost;
+    private int recordedPrimary;
 
     void started(MonotonicTime now) {
         startedAt = now;
@@ -140,6 +144,18 @@ public final class LocalNode {
 
     public void addressMayOverlap(boolean value) {
         overlaps = value;
+    }
+
+    public void prefer(Event.PrimaryHostPreferred preference) {
+        prefersPrimaryHost = preference.preferred();
+        recordedPrimary = preference.recordedPrimary();
+    }
+
+    /// The backend whose node takes over before others of its priority; negative if there is none.
+    int preferredBackend(Optional<BackendStatuses> known) {
+        return prefersPrimaryHost
+                ? known.map(BackendStatuses::primaryNodeId).orElse(recordedPrimary)
+                : BackendStatuses.PRIMARY_NONE;
     }
 
     public boolean isLifecheckStarted() {

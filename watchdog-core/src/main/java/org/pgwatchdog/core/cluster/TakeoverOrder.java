@@ -53,7 +53,8 @@ public final class TakeoverOrder {
 
     /// The joined standbys in the order in which they take over.
     public static List<NodeId> standbys(ClusterState cluster) {
-        return order(
+        return primaryHostFirst(
+                cluster,
                 cluster.standbys().stream().map(id -> Candidate.of(cluster.remote(id))).toList());
     }
 
@@ -75,7 +76,35 @@ public final class TakeoverOrder {
                                 known ? node.startedAt() : MonotonicTime.ZERO));
             }
         }
-        return order(all).indexOf(cluster.localId());
+        return primaryHostFirst(cluster, all).indexOf(cluster.localId());
+    }
+
+    /// The same order, but a preferred node comes before the others of its priority (`leader_follows_primary`). This is only a
+    /// head start, so nodes that disagree about the primary still elect a leader.
+    private static List<NodeId> primaryHostFirst(ClusterState cluster, List<Candidate> candidates) {
+        List<NodeId> order = order(candidates);
+        for (Candidate one : candidates) {
+            if (one.priority() > LocalNode.PRIORITY_LAST && isPreferred(cluster, one.id())) {
+                order.remove(one.id());
+                order.add(
+                        (int)
+                                candidates.stream()
+                                        .filter(other -> other.priority() > one.priority())
+                                        .count(),
+                        one.id());
+            }
+        }
+        return order;
+    }
+
+    private static boolean isPreferred(ClusterState cluster, NodeId id) {
+        int backend = cluster.local().preferredBackend(cluster.backends());
+        return backend >= 0
+                && (id.equals(cluster.localId())
+                                ? cluster.guard().report()
+                                : cluster.remote(id).databases())
+                        .filter(said -> said.guarded().contains(backend))
+                        .isPresent();
     }
 
     /// Whether all active pgwatchdog nodes report their start to the millisecond. Earlier releases do not, and order

@@ -88,6 +88,11 @@ public sealed interface Event {
     /// lets all others lead first. Assumed true until reported.
     record VipReadinessReported(boolean ready) implements Event {}
 
+    /// Whether the node on the primary's host takes over before other nodes of the same priority. Assumed false until reported.
+    ///
+    /// @param recordedPrimary the backend that counts as the primary until the backend status is known; negative if unknown
+    record PrimaryHostPreferred(boolean preferred, int recordedPrimary) implements Event {}
+
     /// An [org.pgwatchdog.core.effect.Effect.Escalate] with this ticket ended.
     record EscalationEnded(long ticket, boolean succeeded, String detail) implements Event {}
 

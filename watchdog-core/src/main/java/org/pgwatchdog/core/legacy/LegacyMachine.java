@@ -171,6 +171,7 @@ final class LegacyMachine {
                     Event.BackendsReported _,
                     Event.AddressMayLinger _,
                     Event.AddressMayOverlap _,
+                    Event.PrimaryHostPreferred _,
                     Event.ShutdownProgressed _,
                     Event.VipReadinessReported _ -> {}
             // This protocol knows no leases.

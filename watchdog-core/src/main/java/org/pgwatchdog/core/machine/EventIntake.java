@@ -68,6 +68,7 @@ final class EventIntake {
             case Event.AddressMayOverlap(var overlaps) ->
                     cluster.local().addressMayOverlap(overlaps);
             case Event.VipReadinessReported(var ready) -> vipReadiness(ready);
+            case Event.PrimaryHostPreferred preference -> cluster.local().prefer(preference);
             case Event.EscalationEnded end -> escalationEnded(end);
             case Event.DeescalationEnded(var ticket, var succeeded, var detail) ->
                     cluster.escalation().downEnded(ticket, succeeded, detail);
