@@ -15,6 +15,7 @@ import org.pgwatchdog.core.model.BackendStatuses;
 /// host of each node.
 final class ReplicationLines {
     private static final String PRIMARY_ONLY = "bridge_primary_only";
+    private static final String FOLLOWS_PRIMARY = "leader_follows_primary";
     private static final String SLOTS_ON_STANDBYS = "replication_slots_on_standbys";
     private static final String SLOT_LIMIT = "replication_slot_limit";
 
@@ -177,6 +178,12 @@ final class ReplicationLines {
                         && conf.value(PRIMARY_ONLY).filter(PgpoolConf::isOff).isEmpty();
         if (!balances && !queries && isWanted) {
             own.add(PRIMARY_ONLY, "on", "no standby can affect the clients of Pgpool-II");
+            if (conf.value(FOLLOWS_PRIMARY).isEmpty()) {
+                own.add(
+                        FOLLOWS_PRIMARY,
+                        "at_promotion",
+                        "no client notices the loss of a standby's host");
+            }
             if (conf.value("bridge_pcp_listen").isEmpty()) {
                 own.add(
                         "bridge_pcp_listen",

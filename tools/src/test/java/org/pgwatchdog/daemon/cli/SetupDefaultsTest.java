@@ -61,6 +61,7 @@ class SetupDefaultsTest {
                 .contains("replication_synchronous = on", "bridge_pcp_listen = 'localhost:9897'")
                 .contains("replication_slots_on_standbys = on", "replication_slot_limit = '25%'")
                 .contains("replication_auto_switchover = on")
+                .contains("leader_follows_primary = 'at_promotion'")
                 .containsPattern("bridge_primary_only = '?on");
         assertThat(pool)
                 .content()
@@ -163,7 +164,7 @@ class SetupDefaultsTest {
         assertThat(own)
                 .content()
                 .containsPattern("replication_synchronous = '?off")
-                .doesNotContain("bridge_primary_only");
+                .doesNotContain("bridge_primary_only", "leader_follows_primary");
         assertThat(pool).content().contains("load_balance_mode = on", "delay_threshold = 1048576");
     }
 
