@@ -11,6 +11,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -76,6 +77,9 @@ class PrimaryOnlyIT {
     @Order(2)
     void stoppedPoolStartsWithTheNewPrimaryAndAKilledOneIsRestarted() throws SQLException {
         int spare = (cluster.network().holders().iterator().next() + 1) % 3;
+        cluster.sh(
+                spare,
+                ". /checkout/itest/src/test/resources/operator/changes.sh; shorten_pool_stop");
         cluster.sh(spare, "systemctl stop pgpool2");
 
         cluster.type(0, "pgwatchdog database switchover --to 1");
@@ -171,6 +175,79 @@ class PrimaryOnlyIT {
             cluster.awaitCluster(1);
             assertThat(ask(session, "SELECT pg_backend_pid()")).isEqualTo(process);
         }
+    }
+
+    @Test
+    @Order(6)
+    void leaderFollowsThePrimaryBeforeClientsAreServedAgain() throws SQLException {
+        cluster.backends()
+                .forEach(id ->
+                        cluster.type(
+                                id,
+                                "failover/replication.md",
+                                "To use `'at_promotion'` in a running cluster"));
+        if (cluster.network().holders().contains(1)) {
+            cluster.type(1, "pgwatchdog switchover --to 0");
+        }
+        cluster.awaitStatus(status -> status.contains("pgwatchdog switchover --to 1"));
+        int successor = cluster.network().holders().contains(2) ? 0 : 2;
+
+        cluster.type(1, "pgwatchdog database switchover --to " + successor);
+        assertThatFirstSessionSurvives(1);
+
+        cluster.awaitStatus(status -> status.contains("no acknowledged commit would be lost"));
+        cluster.sh(successor, "systemctl kill -s KILL postgresql@" + cluster.version(0) + "-main");
+        assertThatFirstSessionSurvives(successor);
+    }
+
+    @Test
+    @Order(7)
+    void lossOfAStandbysHostEndsNoSession() throws SQLException {
+        int primary = cluster.primary();
+        int standby = (primary + 1) % 3;
+        cluster.expect(cluster.backends(), primary);
+        try (Connection session = connect(cluster.network().vip())) {
+            cluster.lose(standby);
+            assertThat(ask(session, "INSERT INTO written VALUES (1) RETURNING n")).isEqualTo("1");
+            cluster.awaitStatus(
+                    status -> status.matches("(?s).*\n" + standby + " +pg.:5432 +down .*"));
+            assertThat(ask(session, "INSERT INTO written VALUES (2) RETURNING n")).isEqualTo("2");
+        }
+    }
+
+    /// The first session at the successor of this backend must still work when both roles are on one host.
+    private void assertThatFirstSessionSurvives(int old) throws SQLException {
+        var first = new AtomicReference<Connection>();
+        Await.untilTrue(
+                "a session",
+                InstalledCluster.STEP,
+                () -> first.updateAndGet(_ -> tryToConnect().orElse(null)) != null);
+        try (Connection session = first.get()) {
+            cluster.awaitSuccessorOf(old);
+            int primary = cluster.primary();
+            cluster.awaitCluster(primary);
+            assertThat(cluster.network().holders()).as(cluster::logs).containsExactly(primary);
+            assertThat(cluster.status()).doesNotContain("not on the primary's host");
+            assertThat(ask(session, "SHOW transaction_read_only")).isEqualTo("off");
+        }
+    }
+
+    private Optional<Connection> tryToConnect() {
+        String url =
+                "jdbc:postgresql://%s:9999/postgres?targetServerType=primary&sslmode=require&socketTimeout=10"
+                        .formatted(cluster.network().vip());
+        return cluster.network()
+                .client()
+                .call(
+                        InstalledCluster.STEP,
+                        () -> {
+                            try {
+                                return Optional.of(
+                                        DriverManager.getConnection(url, "app", "secret"));
+                            } catch (SQLException _) {
+                                return Optional.empty();
+                            }
+                        });
     }
 
     private void awaitWarningOfSlowPrimary(int host) {
