@@ -26,9 +26,79 @@ record Faults(Site site, int primary) {
     private static final Duration FAILOVER_MAX = Duration.ofMinutes(2);
 
     private static final int PSQL_CONNECTION_LOST = 2;
+    private static final int POSTGRESQL_PORT = 5432;
+
+    /// How long the host of a standby stays off at least. It returns only when the clients write without errors.
+    private static final Duration STANDBY_OFF = Duration.ofSeconds(15);
+
+    static final int BUSY_QUERIES = 80;
+
+    /// The load has a session of its own, because the kernel may divide the CPU time among sessions (`sched(7)`). Its clients would
+    /// otherwise take the share of the [Writers].
+    private static final String BUSY =
+"""
+cd /; echo "DO 'BEGIN LOOP PERFORM 1; END LOOP; END'" >/tmp/busy.sql
+PGOPTIONS='-c statement_timeout=45s' setsid -w runuser -u postgres -- pgbench -n -c %d -t 1 -f /tmp/busy.sql postgres 2>&1 |
+    grep -c 'statement timeout'
+"""
+                    .formatted(BUSY_QUERIES);
 
     List<Double> hostOff() {
         return failover(() -> site.powerOff(primary));
+    }
+
+    List<Double> hostOffAtPrimaryAddress() {
+        Writers writers = writersAtPrimaryAddress();
+        int current = site.awaitHealth();
+        return failover(writers, () -> site.powerOff(current));
+    }
+
+    /// The figures cover both faults, and the return of both hosts.
+    List<Double> standbysOff() {
+        try (Writers direct = writersAtPrimaryAddress();
+                Writers pooled = steadyWriters(site.network().vip())) {
+            long begin = System.nanoTime();
+            for (int host : Site.allBut(site.awaitHealth())) {
+                site.powerOff(host);
+                Await.elapse(STANDBY_OFF);
+                awaitSteady(pooled);
+                awaitSteady(direct);
+                site.repair();
+                awaitStreaming(host);
+                site.awaitHealth();
+            }
+            long end = System.nanoTime();
+            return List.of(
+                    longestPause(pooled.commits(), begin, end),
+                    longestPause(direct.commits(), begin, end),
+                    (double) (pooled.endedSessionsSince(begin) + direct.endedSessionsSince(begin)));
+        }
+    }
+
+    /// The primary can still list the connection that the standby had before the power failure.
+    private void awaitStreaming(int standby) {
+        String query = "SELECT status FROM pg_stat_wal_receiver WHERE latest_end_lsn IS NOT NULL";
+        Await.untilSparingly(
+                "streaming to " + Site.name(standby),
+                Site.PATIENCE,
+                () ->
+                        Optional.of(site.sql(standby, "postgres", query).output())
+                                .filter(status -> !status.equals("streaming\n")));
+    }
+
+    List<Double> busy() {
+        try (Writers writers = steadyWriters(site.network().vip())) {
+            long begin = System.nanoTime();
+            String completed = site.shell(primary, BUSY).strip();
+            if (Integer.parseInt(completed) != BUSY_QUERIES) {
+                throw new IllegalStateException(
+                        "only " + completed + " queries ran until their timeout");
+            }
+            awaitSteady(writers);
+            return List.of(
+                    longestPause(writers.commits(), begin, System.nanoTime()),
+                    (double) writers.endedSessionsSince(begin));
+        }
     }
 
     List<Double> hostPartitioned() {
@@ -140,9 +210,13 @@ record Faults(Site site, int primary) {
     }
 
     private List<Double> failover(Runnable fault) {
+        return failover(steadyWriters(site.network().vip()), fault);
+    }
+
+    private List<Double> failover(Writers writers, Runnable fault) {
         List<Commit> commits;
         double seconds;
-        try (Writers writers = steadyWriters(site.network().vip())) {
+        try (writers) {
             long begin = System.nanoTime();
             fault.run();
             seconds = pauseUntilFailover(writers, begin);
@@ -197,8 +271,19 @@ record Faults(Site site, int primary) {
         return (double) commits.stream().filter(commit -> !stored.contains(commit.row())).count();
     }
 
+    /// A product without a primary address is measured at its virtual IP.
+    private Writers writersAtPrimaryAddress() {
+        return site.openAllWays()
+                .map(address -> steadyWriters(address, POSTGRESQL_PORT))
+                .orElseGet(() -> steadyWriters(site.network().vip()));
+    }
+
     private Writers steadyWriters(String address) {
-        Writers writers = new Writers(site.network().client(), address);
+        return steadyWriters(address, Site.PORT);
+    }
+
+    private Writers steadyWriters(String address, int port) {
+        Writers writers = new Writers(site.network().client(), address, port);
         try {
             awaitSteady(writers);
             return writers;

@@ -64,6 +64,12 @@ record ReadmeCluster(Path deb, boolean isSynchronous) implements Product {
             site.shell(host, addAddress);
             site.awaitHealth();
         }
+        // An earlier row may have separated the roles.
+        int primary = site.awaitHealth();
+        if (site.vipHolder() != primary) {
+            site.shell(site.vipHolder(), "pgwatchdog switchover --to " + primary);
+            site.awaitHealth();
+        }
         return Optional.of(PRIMARY_ADDRESS);
     }
 

@@ -27,17 +27,25 @@ enum Row {
     LOST_ROWS("partition in which clients still reach the primary", Figure.LOST),
     REBOOT_STANDBY("a standby's host reboots", Figure.REFUSED, Figure.PAUSE),
     REBOOT_VIP("the host with the virtual IP reboots", Figure.REFUSED, Figure.PAUSE),
+    BUSY(Faults.BUSY_QUERIES + " computing queries on the primary", Figure.PAUSE, Figure.ENDED),
     LARGE_BACKEND_KILLED(
             "after 1.5 GB of WAL: one backend process killed", Figure.PAUSE, Figure.LOST),
     LARGE_SWITCHOVER("after 1.5 GB of WAL: planned switchover", Figure.PAUSE, Figure.LOST),
     LARGE_OFF("after 1.5 GB of WAL: primary's host off", Figure.PAUSE, Figure.LOST),
-    /// The last one, because it changes the cluster's configuration.
+    /// This row and the following ones come last, because they change the cluster's configuration.
+    OFF_STANDBY(
+            "each standby's host off in turn",
+            Figure.PAUSE,
+            new Figure("the same at the primary address", 1),
+            Figure.ENDED),
+    OFF_DIRECT("primary's host off, at the primary address", Figure.PAUSE, Figure.LOST),
     THROUGHPUT("share of a direct connection", Throughput.figures());
 
     /// @param decimals how many the table shows
     record Figure(String name, int decimals) {
         static final Figure PAUSE = new Figure("seconds without writes", 1);
         static final Figure LOST = new Figure("acknowledged rows lost", 0);
+        static final Figure ENDED = new Figure("sessions ended", 0);
         static final Figure REFUSED = new Figure("failed connections", 0);
     }
 
@@ -79,6 +87,9 @@ enum Row {
             case PGBENCH -> new Workloads(site).pgbench();
             case BACKEND_KILLED, LARGE_BACKEND_KILLED -> faults.backendKilled();
             case OFF, LARGE_OFF -> faults.hostOff();
+            case OFF_DIRECT -> faults.hostOffAtPrimaryAddress();
+            case OFF_STANDBY -> faults.standbysOff();
+            case BUSY -> faults.busy();
             case PARTITIONED -> faults.hostPartitioned();
             case FROZEN -> faults.hostFrozen();
             case KILLED -> faults.postmasterKilled();

@@ -48,6 +48,8 @@ final class Site implements AutoCloseable {
     private final Product product;
     private final Path root;
     private final boolean hasVolumes;
+    private boolean allWaysOpen;
+    private Optional<String> primaryAddress = Optional.empty();
     private final Map<Integer, WriteLimit> limits = new ConcurrentHashMap<>();
     private final TestHosts network = TestHosts.create(Layout.SWITCH, ALL.size(), 0);
     private final WorkingDirectory disks = WorkingDirectory.of(network);
@@ -106,6 +108,15 @@ final class Site implements AutoCloseable {
 
     Product product() {
         return product;
+    }
+
+    /// Calls [Product#openAllWays] once, and returns its result.
+    Optional<String> openAllWays() {
+        if (!allWaysOpen) {
+            primaryAddress = product.openAllWays(this);
+            allWaysOpen = true;
+        }
+        return primaryAddress;
     }
 
     TestHosts network() {

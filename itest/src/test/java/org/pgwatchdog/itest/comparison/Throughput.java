@@ -36,7 +36,7 @@ record Throughput(Site site, int primary) {
 
     /// The values of [#figures]. Those of the primary address are NaN if the product has none.
     List<Double> shares() {
-        Optional<String> primaryAddress = site.product().openAllWays(site);
+        Optional<String> primaryAddress = site.openAllWays();
         Way direct = new Way(site.address(primary), POSTGRESQL_PORT);
         List<Way> ways = new ArrayList<>(List.of(direct, new Way(site.network().vip(), Site.PORT)));
         primaryAddress.ifPresent(address -> ways.add(new Way(address, POSTGRESQL_PORT)));

@@ -33,9 +33,11 @@ final class Writers implements AutoCloseable {
     private static final AtomicLong NUMBERS = new AtomicLong();
 
     private final String address;
+    private final int port;
     private final ExecutorService threads;
     private final Queue<Commit> commits = new ConcurrentLinkedQueue<>();
     private final Queue<Long> failedConnections = new ConcurrentLinkedQueue<>();
+    private final Queue<Long> endedSessions = new ConcurrentLinkedQueue<>();
     private volatile long lastFailure = System.nanoTime();
     private volatile String lastError = "";
     private volatile boolean closed;
@@ -43,7 +45,8 @@ final class Writers implements AutoCloseable {
     /// An acknowledged commit.
     record Commit(long row, long time, String postmaster) {}
 
-    Writers(Netns client, String address) {
+    Writers(Netns client, String address, int port) {
+        this.port = port;
         this.address = address;
         this.threads =
                 Executors.newCachedThreadPool(work ->
@@ -61,8 +64,12 @@ final class Writers implements AutoCloseable {
 
     /// Logs in as the application. The calling thread must be in the client's network namespace.
     static Connection connect(String address) throws SQLException {
+        return connect(address, Site.PORT);
+    }
+
+    private static Connection connect(String address, int port) throws SQLException {
         return DriverManager.getConnection(
-                URL.formatted(address, Site.PORT, Site.APP), Site.APP, Site.PASSWORD);
+                URL.formatted(address, port, Site.APP), Site.APP, Site.PASSWORD);
     }
 
     /// Inserts a new row.
@@ -92,7 +99,7 @@ final class Writers implements AutoCloseable {
 
     private void write(boolean keepsSession) {
         boolean connected = false;
-        try (Connection connection = connect(address)) {
+        try (Connection connection = connect(address, port)) {
             connected = true;
             commits.add(insert(connection));
             while (keepsSession && !closed) {
@@ -102,9 +109,7 @@ final class Writers implements AutoCloseable {
         } catch (SQLException e) {
             lastFailure = System.nanoTime();
             lastError = String.valueOf(e.getMessage());
-            if (!connected) {
-                failedConnections.add(System.nanoTime());
-            }
+            (connected ? endedSessions : failedConnections).add(System.nanoTime());
         }
     }
 
@@ -115,6 +120,11 @@ final class Writers implements AutoCloseable {
     /// The connection attempts that were refused, reset or not answered in time.
     long failedConnectionsSince(long time) {
         return failedConnections.stream().filter(failed -> failed - time > 0).count();
+    }
+
+    /// The sessions that got an error, or no answer in time.
+    long endedSessionsSince(long time) {
+        return endedSessions.stream().filter(ended -> ended - time > 0).count();
     }
 
     /// Whether nothing has failed for this long, and a commit was acknowledged in the last second.
