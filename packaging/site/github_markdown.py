@@ -1,4 +1,4 @@
-"""MkDocs hook: renders anchors and tables as GitHub does."""
+"""MkDocs hook: renders anchors, titles and tables as GitHub does."""
 import re
 
 
@@ -8,6 +8,11 @@ def anchor(heading, separator):
 
 def on_config(config):
     config["mdx_configs"]["toc"]["slugify"] = anchor
+
+
+def on_page_markdown(markdown, page, **_):
+    # The navigation shows a title as plain text.
+    page.title = page.title.replace("`", "")
 
 
 def on_page_content(html, **_):
