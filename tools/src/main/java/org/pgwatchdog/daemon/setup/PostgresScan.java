@@ -19,7 +19,7 @@ import org.pgwatchdog.command.Account;
 import org.pgwatchdog.database.DataDirectory;
 import org.pgwatchdog.database.DebianCluster;
 
-/// Finds the data directories that the packages of PostgreSQL have made on this host.
+/// Finds the PostgreSQL servers of this host: those in the places of the packages, or else those that have systemd units of their own.
 final class PostgresScan {
     private static final String DEBIAN = "etc/postgresql";
     private static final Pattern PORT = Pattern.compile("(?m)^[ \\t]*port[ \\t=']+([0-9]{1,5})\\b");
@@ -34,12 +34,28 @@ final class PostgresScan {
     /// The server of a host that must have exactly one.
     static Server onlyRunning(Path root) throws SetupRefusal, IOException {
         List<Server> running = running(root);
+        if (running.isEmpty()) {
+            refuseServerWithoutUnit(root);
+        }
         if (running.size() != 1) {
             throw new SetupRefusal(
                     "exactly one PostgreSQL server must be running on this host, but there are "
                             + running.size());
         }
         return running.getFirst();
+    }
+
+    /// Explains why [#running] has found nothing, if a server is running nevertheless.
+    static void refuseServerWithoutUnit(Path root) throws SetupRefusal {
+        List<String> lines =
+                new DatabaseProcesses(root)
+                        .postmasters().stream()
+                                .filter(server -> !server.hasOwnUnit())
+                                .map(ServerControl::withoutUnit)
+                                .toList();
+        if (!lines.isEmpty()) {
+            throw new SetupRefusal(lines);
+        }
     }
 
     /// The servers that run.
@@ -64,7 +80,24 @@ final class PostgresScan {
                 }
             }
         }
-        return List.copyOf(servers.values());
+        return servers.isEmpty() ? ofUnits(root, delegates) : List.copyOf(servers.values());
+    }
+
+    /// For example, a unit for RHEL whose `PGDATA` is on another volume.
+    private static List<Server> ofUnits(Path root, Delegates delegates) throws IOException {
+        List<Server> servers = new ArrayList<>();
+        for (DatabaseProcesses.Postmaster found : new DatabaseProcesses(root).postmasters()) {
+            Path onDisk = onDisk(root, found.data());
+            Optional<Account> owner = delegates.forServer(onDisk);
+            // One user's process must not make setup act as another user.
+            if (found.hasOwnUnit()
+                    && (!Account.isProcessRoot()
+                            || owner.map(Account::name).orElse("root").equals(found.user()))) {
+                Delegates.as(owner, () -> port(onDisk))
+                        .ifPresent(port -> servers.add(new Server(found.data(), port)));
+            }
+        }
+        return servers;
     }
 
     /// The data directory of the only server that has this port, unless it is the configured directory. A stopped Debian cluster

@@ -105,6 +105,9 @@ final class ReplicationLines {
 
     private void newCluster(OwnFile own, List<String> nodes) throws SetupRefusal, IOException {
         List<PostgresScan.Server> found = PostgresScan.running(request.root());
+        if (found.isEmpty()) {
+            PostgresScan.refuseServerWithoutUnit(request.root());
+        }
         if (found.size() != 1) {
             throw new SetupRefusal(
                     (found.isEmpty()

@@ -131,6 +131,9 @@ public final class Setup {
     }
 
     private Draft plan() throws SetupRefusal, IOException {
+        new ServerControl(request, host, conf)
+                .check()
+                .forEach(text -> report.add("warning: " + text));
         OwnFile own = new OwnFile(conf);
         OwnLines lines = new OwnLines(conf, own);
         List<String> nodes = lines.nodes(request.nodes());
