@@ -105,7 +105,12 @@ final class InstalledCluster implements AutoCloseable {
 
     /// Boots hosts of this release, with its PostgreSQL and Pgpool-II.
     static InstalledCluster of(DebianRelease release, int count) throws IOException {
-        return new InstalledCluster(count, 0, false, release.root());
+        return of(release.root(), count);
+    }
+
+    /// Boots hosts of the system that is installed in this directory.
+    static InstalledCluster of(Path root, int count) throws IOException {
+        return new InstalledCluster(count, 0, false, root);
     }
 
     private SystemdHost bootFromDisk(int id) {

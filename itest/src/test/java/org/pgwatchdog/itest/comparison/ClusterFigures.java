@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.itest.cluster.BuiltPackages;
-import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.SystemdHost;
 
 /// Takes the runs that the file of results still lacks, and prints the table of all results. Only one cluster exists at a time.
@@ -65,7 +64,7 @@ public final class ClusterFigures {
             System.err.println("  creating the cluster " + cluster + " for run " + runs);
             // The peer must be current: Debian 12's Patroni 3.0.2 loses commits when a frozen
             // primary resumes.
-            Path root = DebianRelease.TRIXIE.root("comparison-trixie", PatroniCluster.PACKAGES);
+            Path root = PatroniCluster.image();
             List<Row> missing = missing(cluster, runs);
             boolean large = missing.getFirst().isLarge();
             List<Row> rows = missing.stream().filter(row -> row.isLarge() == large).toList();

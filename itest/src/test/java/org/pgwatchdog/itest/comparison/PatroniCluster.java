@@ -1,16 +1,19 @@
 package org.pgwatchdog.itest.comparison;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
+import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.SystemdHost;
 
 /// Debian's Patroni with etcd, HAProxy and keepalived. It has `synchronous_mode` and the shortest times that Patroni allows, and
 /// uses TLS as the README's cluster does.
-final class PatroniCluster implements Product {
+public final class PatroniCluster implements Product {
     /// They are installed only in the files of the test hosts.
-    static final String PACKAGES = "patroni,python3-etcd,etcd-server,haproxy,keepalived";
+    private static final String PACKAGES = "patroni,python3-etcd,etcd-server,haproxy,keepalived";
 
     private static final String CONTROL = "patronictl -c /etc/patroni/config.yml ";
 
@@ -91,22 +94,33 @@ final class PatroniCluster implements Product {
 
     @Override
     public void install(Site site, int host) {
-        SystemdHost machine = site.machine(host);
-        String name = Site.name(host);
-        String address = site.address(host);
-        String peers = forAll(",", id -> Site.name(id) + "=http://" + site.address(id) + ":2380");
-        String stores = forAll(",", id -> site.address(id) + ":2379");
-        String server = "  server %s %s:5432 check port 8008";
-        String servers = forAll("\n", id -> server.formatted(Site.name(id), site.address(id)));
-        machine.write("/etc/default/etcd", ETCD.formatted(name, address, peers));
-        machine.write("/etc/patroni/config.yml", PATRONI.formatted(name, address, stores));
-        machine.write("/etc/haproxy/haproxy.cfg", HAPROXY.formatted(Site.PORT, servers));
-        machine.write(
-                "/etc/keepalived/keepalived.conf",
-                KEEPALIVED.formatted(100 - host, site.network().vip()));
+        configure(site.machine(host), host, site::address, site.network().vip(), Site.PORT);
         site.shell(
                 host,
                 "pg_dropcluster 17 main; systemctl enable --now --no-block etcd patroni haproxy keepalived");
+    }
+
+    /// Installs Debian 13 with these programs, unless that has been done.
+    public static Path image() throws IOException {
+        return DebianRelease.TRIXIE.root("comparison-trixie", PACKAGES);
+    }
+
+    /// Writes the configuration files of one of three hosts.
+    ///
+    /// @param port the port of HAProxy
+    public static void configure(
+            SystemdHost machine, int host, IntFunction<String> addresses, String vip, int port) {
+        String name = Site.name(host);
+        String address = addresses.apply(host);
+        String peers =
+                forAll(",", id -> Site.name(id) + "=http://" + addresses.apply(id) + ":2380");
+        String stores = forAll(",", id -> addresses.apply(id) + ":2379");
+        String server = "  server %s %s:5432 check port 8008";
+        String servers = forAll("\n", id -> server.formatted(Site.name(id), addresses.apply(id)));
+        machine.write("/etc/default/etcd", ETCD.formatted(name, address, peers));
+        machine.write("/etc/patroni/config.yml", PATRONI.formatted(name, address, stores));
+        machine.write("/etc/haproxy/haproxy.cfg", HAPROXY.formatted(port, servers));
+        machine.write("/etc/keepalived/keepalived.conf", KEEPALIVED.formatted(100 - host, vip));
     }
 
     private static String forAll(String separator, IntFunction<String> text) {
