@@ -42,7 +42,7 @@ class RollingRestartTest {
             unloggedDataPreventsASwitchover(trio);
             configure(trio, "01", "max_connections = 50");
             assertThat(restart(trio, false).failure().toString())
-                    .contains("max_connections = '50' on backend 0 and 1, '100' on backend 2");
+                    .contains("max_connections = '50' on backends 0 and 1, '100' on backend 2");
 
             configure(trio, "2", "max_connections = 50");
             configure(trio, "012", "max_prepared_transactions = 5");

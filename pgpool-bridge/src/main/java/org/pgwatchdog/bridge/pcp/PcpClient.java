@@ -144,7 +144,7 @@ public final class PcpClient {
     /// One backend; pgpool probes it as in [#nodes].
     public PcpOutcome<PcpNode> node(int id) {
         if (id < 0) {
-            return new PcpOutcome.Refused<>("there is no node " + id, "asked of " + target);
+            return new PcpOutcome.Refused<>("there is no backend " + id, "asked of " + target);
         }
         return call(talk -> askForNode(talk, id));
     }
@@ -245,7 +245,7 @@ public final class PcpClient {
             return id >= 0 && id < nodes
                     ? order(talk, new PcpRequest.Attach(id))
                     : new PcpOutcome.Refused<>(
-                            "there is no node " + id + " to attach",
+                            "there is no backend " + id + " to attach",
                             "Pgpool-II on " + target + " has " + nodes + " nodes");
         });
     }

@@ -116,18 +116,18 @@ final class PcpConversation implements AutoCloseable {
             case PcpRequest.Salt _, PcpRequest.Login _ -> "the login";
             case PcpRequest.CountNodes _ -> "the node count";
             case PcpRequest.GetNodes(OptionalInt id) ->
-                    id.isPresent() ? "the state of node " + id.getAsInt() : "the nodes";
+                    id.isPresent() ? "the state of backend " + id.getAsInt() : "the nodes";
             case PcpRequest.CountClients _ -> "the processes";
             case PcpRequest.ListParameters _ -> "the names of its parameters";
             case PcpRequest.GetHealthStatistics(int id) ->
-                    "the health check statistics of node " + id;
+                    "the health check statistics of backend " + id;
             case PcpRequest.GetWatchdog _ -> "the watchdog cluster";
-            case PcpRequest.Attach(int id) -> "the attachment of node " + id;
+            case PcpRequest.Attach(int id) -> "the attachment of backend " + id;
             case PcpRequest.Detach(int id, boolean gracefully) ->
-                    "the " + (gracefully ? "graceful " : "") + "detachment of node " + id;
+                    "the " + (gracefully ? "graceful " : "") + "detachment of backend " + id;
             case PcpRequest.Promote(int id, boolean _, boolean gracefully) ->
-                    "the " + (gracefully ? "graceful " : "") + "promotion of node " + id;
-            case PcpRequest.Recover(int id) -> "the recovery of node " + id;
+                    "the " + (gracefully ? "graceful " : "") + "promotion of backend " + id;
+            case PcpRequest.Recover(int id) -> "the recovery of backend " + id;
             case PcpRequest.Stop _ -> "the shutdown";
             case PcpRequest.Reload _ -> "the reload";
             case PcpRequest.RotateLog _ -> "the log rotation";

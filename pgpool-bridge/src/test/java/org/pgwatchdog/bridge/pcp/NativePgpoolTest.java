@@ -129,7 +129,7 @@ class NativePgpoolTest {
                 .isEqualTo("could not process promote request: node id 7 is not valid");
         assertThat(client.recover(1).line()).isEqualTo("node recovery failed, node id: 1 is alive");
         assertThat(client.attach(2).line())
-                .startsWith("there is no node 2 to attach: Pgpool-II on 127.0.0.1:");
+                .startsWith("there is no backend 2 to attach: Pgpool-II on 127.0.0.1:");
         assertThat(client.rotateLog(PcpRequest.Scope.LOCAL).line())
                 .as("unknown before 4.6")
                 .isEqualTo("PCP processing request: unknown PCP packet type \"V\"");

@@ -49,7 +49,8 @@ class PcpClientPatienceTest extends PcpClientScene {
         PcpClient hurried = client(thinking, SHORT);
         timesOut(
                 () -> hurried.detach(1, true),
-                "waiting for the graceful detachment of node 1 from 127.0.0.1:" + thinking.port());
+                "waiting for the graceful detachment of backend 1 from 127.0.0.1:"
+                        + thinking.port());
         await().untilAsserted(() -> assertThat(thinking.heard()).isEqualTo("MRd."));
     }
 
@@ -67,7 +68,7 @@ class PcpClientPatienceTest extends PcpClientScene {
                         }));
         PcpClient client = client(dripping, SHORT);
 
-        timesOut(() -> client.node(1), "waiting for the state of node 1");
+        timesOut(() -> client.node(1), "waiting for the state of backend 1");
     }
 
     @Test

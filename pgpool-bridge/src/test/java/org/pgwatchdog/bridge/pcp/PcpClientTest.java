@@ -200,7 +200,7 @@ class PcpClientTest extends PcpClientScene {
         for (int id : new int[] {2, 127, -1}) {
             assertThat(client(pgpool, LONG).attach(id).line())
                     .isEqualTo(
-                            "there is no node "
+                            "there is no backend "
                                     + id
                                     + " to attach: Pgpool-II on 127.0.0.1:"
                                     + pgpool.port()

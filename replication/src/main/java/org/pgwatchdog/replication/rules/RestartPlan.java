@@ -41,7 +41,9 @@ public record RestartPlan(
                                 + value.getKey()
                                 + "'"
                                 + (values.size() > 1
-                                        ? " on backend "
+                                        ? (value.getValue().size() > 1
+                                                        ? " on backends "
+                                                        : " on backend ")
                                                 + value.getValue().stream()
                                                         .map(String::valueOf)
                                                         .collect(Collectors.joining(" and "))
