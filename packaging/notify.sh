@@ -81,7 +81,10 @@ notify_find_socket() {
             -f | --file) set -- "$@" "$notify_value" ;;
             --socket) notify_socket=$notify_value ;;
             --node-id) [ -n "$notify_value" ] && notify_node=$notify_value || return 1 ;;
-            --node | --host | --port | --data-dir | --new-main* | --old-*) ;;
+            --node | --new-main | --old-main | --old-primary)
+                case $notify_value in *[!0-9\ -]*) return 1 ;; esac # Java resolves host names.
+                ;;
+            --host | --port | --data-dir | --new-main* | --old-*) ;;
             *) return 1 ;;
         esac
         notify_option=''

@@ -30,6 +30,7 @@ import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.control.ControlServer;
 import org.pgwatchdog.daemon.control.HookNotice;
 import org.pgwatchdog.daemon.failover.OrderJson;
+import org.pgwatchdog.daemon.hosts.ClusterHosts;
 import org.pgwatchdog.daemon.loop.Driver;
 import org.pgwatchdog.daemon.parameters.ParameterReport;
 import org.pgwatchdog.daemon.roles.LeaderChoice;
@@ -61,6 +62,8 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
     /// The parts of the daemon that the handler needs.
     interface Services {
         CompletableFuture<String> statusJson();
+
+        ClusterHosts hosts();
 
         boolean offer(Event event);
 
@@ -120,6 +123,8 @@ final class ControlHandler implements ControlServer.Handler, Driver.Operators {
                     services.statusJson()
                             .thenApply(JsonParser::parseString)
                             .thenApply(ControlAnswer::of);
+            case ControlRequest.Hosts _ ->
+                    CompletableFuture.completedFuture(ControlAnswer.of(services.hosts().toJson()));
             case ControlRequest.Stop _ -> {
                 services.stop("requested by an operator");
                 yield CompletableFuture.completedFuture(ControlAnswer.done("stopping"));

@@ -33,6 +33,7 @@ import org.pgwatchdog.daemon.control.ControlServer;
 import org.pgwatchdog.daemon.control.ControlSocketPath;
 import org.pgwatchdog.daemon.control.HookNotice;
 import org.pgwatchdog.daemon.explain.ExplanationCache;
+import org.pgwatchdog.daemon.hosts.ClusterHosts;
 import org.pgwatchdog.daemon.http.HttpEndpoint;
 import org.pgwatchdog.daemon.http.LeaderPort;
 import org.pgwatchdog.daemon.key.KeyChange;
@@ -620,6 +621,11 @@ public final class Daemon {
         @Override
         public CompletableFuture<String> statusJson() {
             return reports.status().thenApply(StatusDocument::toJson);
+        }
+
+        @Override
+        public ClusterHosts hosts() {
+            return ClusterHosts.of(settings);
         }
 
         @Override

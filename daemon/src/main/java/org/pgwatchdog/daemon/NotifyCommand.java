@@ -21,7 +21,7 @@ final class NotifyCommand {
 
             Reports an event of the local Pgpool-II to the local daemon, and waits up to 120 seconds
             until the cluster has processed it. EVENT is failover, failback or follow_primary. A value
-            may be empty if Pgpool-II does not provide it.
+            may be empty if Pgpool-II does not provide it. A backend is specified by its number or host.
 
               --node %d  --host %h  --port %p  --data-dir %D        the affected backend
               --new-main %m  --new-main-host %H  --new-main-port %r  --new-main-data-dir %R
@@ -30,7 +30,7 @@ final class NotifyCommand {
               --by-operator        requested by an operator; not treated as a failure
               --no-wait            do not wait for the daemon's response
               -f, --file FILE      configuration that locates the daemon; later files override
-              --node-id N          this node's ID; default: from pgpool_node_id in FILE's directory
+              --node-id NODE       this node's host or ID; default: from pgpool_node_id beside FILE
               --socket PATH        the daemon's control socket, instead of -f
               -h, --help           show this help
 
@@ -52,8 +52,8 @@ final class NotifyCommand {
             Exit codes: 0 done, 1 failed, 2 invalid usage or configuration, 3 daemon not reachable.
 
             Examples:
-              pgwatchdog notify failover --node 1 -f /etc/pgpool2/pgpool.conf
-              pgwatchdog notify failback --node 1 --by-operator --socket /run/pgwatchdog/.s.PGWATCHDOG.9000
+              pgwatchdog notify failover --node pg2 -f /etc/pgpool2/pgpool.conf
+              pgwatchdog notify failback --node pg2 --by-operator --socket /run/pgwatchdog/.s.PGWATCHDOG.9000
             """;
 
     private static final String LINE =
@@ -76,6 +76,7 @@ final class NotifyCommand {
         }
         try {
             NotifyArguments words = NotifyArguments.parse(arguments);
+            words.resolveHosts();
             ControlRequest request = new ControlRequest.Notify(words.notice());
             if (request.toJson().length() >= ControlLimits.REQUEST_LENGTH_MAX) {
                 throw new IllegalArgumentException(
@@ -87,6 +88,9 @@ final class NotifyCommand {
         } catch (IllegalArgumentException usage) {
             err.println("pgwatchdog notify: " + usage.getMessage() + "; see --help");
             return 2;
+        } catch (IOException failed) {
+            err.println("pgwatchdog notify: " + failed.getMessage());
+            return 1;
         }
     }
 

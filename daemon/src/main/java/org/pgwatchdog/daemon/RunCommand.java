@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.pgwatchdog.bridge.conf.ConfProblem;
 import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.StandardFiles;
@@ -14,6 +13,7 @@ import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.OrphanReaper;
 import org.pgwatchdog.command.ProcessPriority;
 import org.pgwatchdog.core.model.NodeId;
+import org.pgwatchdog.daemon.hosts.ClusterHosts;
 import org.pgwatchdog.daemon.logging.LogSetup;
 import org.pgwatchdog.daemon.service.SystemdNotifier;
 import org.pgwatchdog.daemon.wiring.OpenCluster;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class RunCommand {
     private static final String HELP =
             """
-            Usage: pgwatchdog run [-f FILE ...] [--node-id N] [--dump-dir DIR]
+            Usage: pgwatchdog run [-f FILE ...] [--node-id NODE] [--dump-dir DIR]
 
             Runs the daemon of one node in the foreground. It prints the line "ready" on standard
             output when it is listening on its ports. The log goes to standard error.
@@ -37,8 +37,8 @@ final class RunCommand {
               -f, --file FILE    configuration file in the syntax of pgpool.conf; later files override
                                  earlier ones; default: this host's pgpool.conf, then
                                  /etc/pgwatchdog/pgwatchdog.conf
-              --node-id N        this node's ID; default: read from the file pgpool_node_id in the
-                                 directory of the first FILE
+              --node-id NODE     this node's host or ID; default: read from the file pgpool_node_id
+                                 in the directory of the first FILE
               --dump-dir DIR     directory for flight recorder files; default: control_socket_dir
               -h, --help         show this help
 
@@ -50,7 +50,7 @@ final class RunCommand {
 
             Examples:
               pgwatchdog run -f /etc/pgpool2/pgpool.conf
-              pgwatchdog run -f pgpool.conf -f pgwatchdog.conf --node-id 1
+              pgwatchdog run -f pgpool.conf -f pgwatchdog.conf --node-id pg2
             """;
 
     private RunCommand() {}
@@ -140,7 +140,7 @@ final class RunCommand {
     /// @throws IllegalArgumentException with a message about the wrong usage
     static Optional<RunOptions> parse(List<String> arguments) {
         List<Path> files = new ArrayList<>();
-        OptionalInt nodeId = OptionalInt.empty();
+        Optional<String> node = Optional.empty();
         Optional<Path> dumpDirectory = Optional.empty();
         Iterator<String> words = arguments.iterator();
         while (words.hasNext()) {
@@ -155,7 +155,7 @@ final class RunCommand {
             }
             String value = equals < 0 ? next(name, words) : word.substring(equals + 1);
             switch (name) {
-                case "--node-id" -> nodeId = OptionalInt.of(nodeId(value));
+                case "--node-id" -> node = Optional.of(value);
                 case "--dump-dir" -> dumpDirectory = Optional.of(Path.of(value));
                 default -> files.add(Path.of(value));
             }
@@ -170,7 +170,7 @@ final class RunCommand {
         return Optional.of(
                 new RunOptions(
                         files,
-                        nodeId,
+                        node.stream().mapToInt(text -> nodeId(text, files)).findFirst(),
                         UserFiles.keyFile(),
                         UserFiles.pcpPassfile(),
                         dumpDirectory));
@@ -183,9 +183,10 @@ final class RunCommand {
         return words.next();
     }
 
-    private static int nodeId(String text) {
+    private static int nodeId(String text, List<Path> files) {
+        int id = ClusterHosts.nodeId(text, files);
         try {
-            return NodeId.of(Integer.parseInt(text)).value();
+            return NodeId.of(id).value();
         } catch (IllegalArgumentException _) {
             throw new IllegalArgumentException(
                     "--node-id '" + text + "' is not a number within 0.." + NodeId.MAX);

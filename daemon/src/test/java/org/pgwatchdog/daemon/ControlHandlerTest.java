@@ -22,6 +22,7 @@ import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.control.HookEvent;
 import org.pgwatchdog.daemon.control.HookNotice;
+import org.pgwatchdog.daemon.hosts.ClusterHosts;
 import org.pgwatchdog.daemon.parameters.ParameterReport;
 import org.pgwatchdog.daemon.roles.LeaderChoice;
 import org.pgwatchdog.daemon.status.EventHistory;
@@ -125,6 +126,11 @@ class ControlHandlerTest {
         @Override
         public CompletableFuture<String> statusJson() {
             return CompletableFuture.completedFuture("{}");
+        }
+
+        @Override
+        public ClusterHosts hosts() {
+            return ClusterHosts.NONE;
         }
 
         @Override

@@ -110,7 +110,8 @@ class NotifyScriptTest {
                 List.of("--node", "1"),
                 List.of("promote", "--node", "1"),
                 List.of("failover", "failback", "--node", "1"),
-                List.of("failover", "--node", "x"),
+                List.of("failover", "--node", "1", "--port", "x"),
+                List.of("failover", "--node", "1", "--new-main", "-1"),
                 List.of("failover", "--node", "128"),
                 List.of("failover", "--node", "1", "--new-maint", "1"),
                 List.of("failover", "--node", "1", "--host", "x".repeat(9_000)));
@@ -142,6 +143,8 @@ class NotifyScriptTest {
                 "",
                 "--help",
                 "failover --node 1 -h",
+                "failover --node pg2",
+                "failover --node 1 --old-primary=192.0.2.11",
                 "failover --node 1 --nonsense",
                 "failover --node 1 --by-operator=yes",
                 "failover --node 1 --host",

@@ -107,9 +107,10 @@ class AutomationIT {
                     "the witness and the primary address",
                     status ->
                             status.matches("(?s).*witness +ready.*")
-                                    && status.contains(
-                                            StandInVpc.PRIMARY_ADDRESS
-                                                    + "  on node 0 (aws_route_table)"));
+                                    && status.matches(
+                                            "(?s).*"
+                                                    + StandInVpc.PRIMARY_ADDRESS
+                                                    + "  on node 0 \\(\\S+, aws_route_table\\).*"));
             assertThat(vpc.leadsTo(AwsIds.MAIN_TABLE)).isPresent();
             assertThat(changes(control, CREATE)).containsExactly(0, 0);
         }

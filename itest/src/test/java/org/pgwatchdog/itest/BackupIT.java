@@ -104,8 +104,8 @@ class BackupIT extends ProcedureScenario {
     @Order(4)
     void standbyIsCreatedFromABackup() {
         typeOnAll(PAGE, "only on the current primary:");
-        assertThat(cluster.type(2, PAGE, "To rebuild backend 2"))
-                .contains("backend 2 streams from backend 1");
+        assertThat(cluster.type(2, PAGE, "To rebuild the standby on `pg3`"))
+                .contains("backend 2 (pg3) streams from backend 1 (pg2)");
         cluster.awaitCluster(1);
         cluster.sh(0, "pgwatchdog database switchover --to 2");
         cluster.awaitCluster(2);

@@ -145,7 +145,7 @@ class ConfigurationIT extends ProcedureScenario {
         append(2, "postgresql.conf", "default_transaction_read_only = on");
         cluster.sh(2, "systemctl reload postgresql@15-main; systemctl disable pgpool2");
         awaitWarnings(
-                "backend 2 would refuse writes",
+                "backend 2 (pg3) would refuse writes",
                 "pgpool2.service would not start after a power failure of node 2");
         cluster.awaitStatus(status -> status.contains("Failover: ready"));
         assertThat(
@@ -156,7 +156,7 @@ class ConfigurationIT extends ProcedureScenario {
         assertThat(cluster.primary()).isZero();
 
         cluster.sh(2, "mount --bind -o ro /var/lib/pgwatchdog /var/lib/pgwatchdog");
-        awaitWarnings("NOT POSSIBLE", "node 2 cannot write to its state_dir");
+        awaitWarnings("NOT POSSIBLE", "node 2 (pg3) cannot write to its state_dir");
         cluster.sh(2, "umount --lazy /var/lib/pgwatchdog");
 
         // As after a boot, the daemon has never seen the server write to its log.

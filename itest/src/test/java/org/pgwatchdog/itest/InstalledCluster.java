@@ -280,6 +280,11 @@ final class InstalledCluster implements AutoCloseable {
         observer = observingHost;
     }
 
+    /// A node or backend as the commands print it.
+    static String label(int id) {
+        return id + " (pg" + (id + 1) + ")";
+    }
+
     String status() {
         return machine(observer).run("pgwatchdog", "status").output();
     }

@@ -139,7 +139,9 @@ class MaintenanceIT extends ProcedureScenario {
         cluster.sh(0, "systemctl kill -s KILL " + UNIT);
         cluster.awaitCluster(1);
         assertThat(cluster.type(2, "pgwatchdog explain --primary"))
-                .contains("promoting backend 1 at LSN", "backend 1 has replaced backend 0");
+                .contains(
+                        "promoting backend 1 (pg2) at LSN",
+                        "backend 1 (pg2) has replaced backend 0 (pg1)");
         // The nodes that are not the leader must have copied the history.
         for (int node : cluster.backends()) {
             Await.untilTrue(
@@ -148,9 +150,9 @@ class MaintenanceIT extends ProcedureScenario {
                     () ->
                             cluster.type(node, "pgwatchdog status")
                                     .matches(
-                                            "(?s).*PRIMARY CHANGED[^\\n]*\\n[-0-9: ]{19} +0 +1 [^\\n]*failover\\n.*switchover.*"));
+                                            "(?s).*PRIMARY CHANGED[^\\n]*\\n[-0-9: ]{19} +0 \\(pg1\\) +1 \\(pg2\\) [^\\n]*failover\\n.*switchover.*"));
         }
         assertThat(cluster.type(2, "pgwatchdog explain"))
-                .contains("backend 1 has replaced backend 0");
+                .contains("backend 1 (pg2) has replaced backend 0 (pg1)");
     }
 }

@@ -63,8 +63,9 @@ class MajorUpgradeIT extends ProcedureScenario {
         cluster.type(0, PAGE, "about the new data directory and systemd unit.");
         client.awaitWrite();
         cluster.type(0, PAGE, "for the query planner.");
-        String replace = new ManualPage(PAGE).blockAfter("The example is for backend 1.");
-        List.of(1, 2).forEach(id -> cluster.type(id, replace.replace("copy 1", "copy " + id)));
+        String replace = new ManualPage(PAGE).blockAfter("The example is for `pg2`.");
+        List.of(1, 2)
+                .forEach(id -> cluster.type(id, replace.replace("copy pg2", "copy pg" + (id + 1))));
         cluster.type(1, new ManualPage(PAGE).linesAfter("Finally, on any host:").getFirst());
         cluster.awaitCluster(0);
         for (int id : cluster.backends()) {

@@ -36,7 +36,7 @@ import org.pgwatchdog.itest.systemd.SystemdHost;
 class NewClusterIT {
     /// What a command prints to standard error while it waits.
     private static final String PROGRESS =
-            "(waiting, because .*\n|backend \\d: .* running for .*\n)*";
+            "(waiting, because .*\n|backend \\d \\(pg\\d\\): .* running for .*\n)*";
 
     private static final String PASSWORD_FILE = "/etc/pgwatchdog/role_password";
     private static final List<Integer> ALL = List.of(0, 1, 2);
@@ -248,7 +248,7 @@ class NewClusterIT {
         production.makeBusy(old);
 
         assertThat(cluster.sh(2, "pgwatchdog database switchover --to 0"))
-                .containsPattern("^" + PROGRESS + "backend 0 is the primary now");
+                .containsPattern("^" + PROGRESS + "backend 0 \\(pg1\\) is the primary now");
 
         write();
         cluster.awaitCluster(0);
@@ -296,10 +296,10 @@ class NewClusterIT {
     @Order(8)
     void emptyHostGetsACopy() {
         cluster.sh(1, "systemctl stop " + UNIT + "; rm -r " + DATA + "/* " + TABLESPACE + "/*");
-        cluster.awaitStatus(status -> status.contains("pgwatchdog database copy 1"));
+        cluster.awaitStatus(status -> status.contains("pgwatchdog database copy pg2"));
 
-        assertThat(cluster.sh(0, "pgwatchdog database copy 1"))
-                .matches(PROGRESS + "backend 1 streams from backend 0\n");
+        assertThat(cluster.sh(0, "pgwatchdog database copy pg2"))
+                .matches(PROGRESS + "backend 1 \\(pg2\\) streams from backend 0 \\(pg1\\)\n");
 
         production.installHostFiles(1);
         cluster.awaitCluster(0);
@@ -414,9 +414,13 @@ class NewClusterIT {
         String promote = "promote --detached %d --old-primary %d --to %d";
         assertThat(database(third, promote.formatted(next, old, third))).contains("nothing to do");
         assertThat(database(third, promote.formatted(old, old, next)))
-                .contains("backend " + next + " is promoted");
+                .contains("backend " + InstalledCluster.label(next) + " is promoted");
         assertThat(database(old, "follow " + old))
-                .contains("backend " + old + " streams from backend " + next);
+                .contains(
+                        "backend "
+                                + InstalledCluster.label(old)
+                                + " streams from backend "
+                                + InstalledCluster.label(next));
 
         machines.get(next)
                 .runAs("postgres", "psql", "-c", "INSERT INTO written VALUES (" + ++rows + ")")

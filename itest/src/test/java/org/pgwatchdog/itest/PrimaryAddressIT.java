@@ -313,8 +313,9 @@ class PrimaryAddressIT {
 
         cluster.sh(old, "ip link delete spare");
 
-        cluster.awaitStatus(
-                status -> status.contains("clients NOT SERVED: node " + old + " lacks"));
+        cluster.awaitStatus(status ->
+                status.contains(
+                        "clients NOT SERVED: node " + InstalledCluster.label(old) + " lacks"));
         assertThat(metrics(leader())).contains("pgwatchdog_primary_address_outage 1\n");
         cluster.type(0, "pgwatchdog maintenance off");
         awaitAddressAtSuccessorOf(old);

@@ -23,6 +23,10 @@ class StatusPageIT extends OwnClusterScenario {
         return !Boolean.getBoolean("itest.required") && Browser.obstacle().isPresent();
     }
 
+    private static String label(ClusterNode node) {
+        return node.id() + " (" + node.host().address() + ")";
+    }
+
     @Test
     void aTakeoverIsSeenInAnOpenPage() {
         label = "status-page";
@@ -35,18 +39,18 @@ class StatusPageIT extends OwnClusterScenario {
 
         try (Browser browser = Browser.on(standby.host())) {
             browser.open("http://127.0.0.1:9900/");
-            browser.awaitText("#verdict", "Node " + leader.id() + " is the leader");
+            browser.awaitText("#verdict", "Node " + label(leader) + " is the leader");
 
             leader.killMinus9();
 
             ClusterNode next =
                     cluster.awaitOneCluster(
                             cluster.nodesBut(leader), cluster.timings().coldStart());
-            browser.awaitText("#verdict", "Node " + next.id() + " is the leader");
+            browser.awaitText("#verdict", "Node " + label(next) + " is the leader");
             browser.awaitText("#nodes .gone", "Node " + leader.id());
             browser.awaitText(
                     "#takeovers details[open]",
-                    "Node " + leader.id() + " \u2192 node " + next.id());
+                    "Node " + label(leader) + " \u2192 node " + label(next));
             browser.awaitText("#takeovers .lanes .gap", "no virtual IP for");
         }
     }

@@ -82,8 +82,8 @@ class StorageLayoutIT extends ProcedureScenario {
             assertThat(cluster.type(0, forBackend(id, "from a base backup of the primary, run")))
                     // A quick copy ends before its progress is printed for the first time.
                     .containsPattern(
-                            "^(backend %1$d: copied \\d+ of \\d+ MB.*\n|backend \\d: .* running for .*\n)*backend %1$d streams from backend 0"
-                                    .formatted(id));
+                            "^(backend %1$d \\(pg%2$d\\): copied \\d+ of \\d+ MB.*\n|backend \\d \\(pg\\d\\): .* running for .*\n)*backend %1$d \\(pg%2$d\\) streams from backend 0"
+                                    .formatted(id, id + 1));
             cluster.awaitCluster(0);
             oldFiles.put(id, cluster.sh(id, OLD_FILES));
             assertThat(oldFiles.get(id)).contains("global/pg_control", "/PG_15_", "/srv/wal/");
@@ -149,6 +149,6 @@ class StorageLayoutIT extends ProcedureScenario {
     }
 
     private static String forBackend(int id, String words) {
-        return new ManualPage(PAGE).blockAfter(words).replace(" 1\n", " " + id + "\n");
+        return new ManualPage(PAGE).blockAfter(words).replace(" pg2\n", " pg" + (id + 1) + "\n");
     }
 }

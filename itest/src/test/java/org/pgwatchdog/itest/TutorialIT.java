@@ -3,6 +3,7 @@ package org.pgwatchdog.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.net.Browser;
@@ -68,15 +69,17 @@ final class TutorialIT {
             browser.saveScreenshot(
                     FailureLogs.DIRECTORY.resolve("status-page-" + cluster.version(0) + ".png"));
 
-            String row = ".*\\d\\d:\\d\\d.*\t%s\tPostgreSQL %d\tPostgreSQL %d\tnone";
+            String first = Pattern.quote(InstalledCluster.label(0));
+            String other = Pattern.quote(InstalledCluster.label(successor));
+            String row = ".*\\d\\d:\\d\\d.*\t%s\tBackend %s\tBackend %s\tnone";
             assertThat(browser.textOf("#primaries tbody").lines())
                     .satisfiesExactly(
                             newest ->
                                     assertThat(newest)
-                                            .matches(row.formatted("switchover", successor, 0)),
+                                            .matches(row.formatted("switchover", other, first)),
                             oldest ->
                                     assertThat(oldest)
-                                            .matches(row.formatted("failover", 0, successor)));
+                                            .matches(row.formatted("failover", first, other)));
             browser.awaitText("#day .figures", "without a writable primary");
             assertThat(browser.textOf("#backends .primary").lines()).contains("up");
         }

@@ -44,7 +44,7 @@ class UnfitHostAtAwsIT {
                             """
                                             .formatted(AwsIds.MAIN_TABLE)
                                     + endpoints(id, id == 1 ? CLOSED_PORT : EC2_PORT));
-            String cause = "node 1 could not assign the primary address";
+            String cause = "node 1 (pg2) could not assign the primary address";
             awaitStatusOnAllHosts(cluster, "Failover: ready", cause);
 
             Command refused =
@@ -88,7 +88,7 @@ class UnfitHostAtAwsIT {
 
             aws.denials().deny(FaultMatch.action("s3:*").by(AwsIds.instance(1)));
             awaitStatusOnAllHosts(
-                    cluster, "Failover: NOT POSSIBLE", "node 1 cannot use the witness store");
+                    cluster, "Failover: NOT POSSIBLE", "node 1 (pg2) cannot use the witness store");
 
             aws.denials().clear();
             awaitStatusOnAllHosts(cluster, "Failover: ready");

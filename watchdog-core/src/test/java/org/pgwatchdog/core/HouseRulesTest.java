@@ -85,7 +85,8 @@ final class HouseRulesTest {
             ErrorCodes Refusals Remedies SdkFaults ZoneJudge: the same holds for AWS and its SDK
             PrimaryHistory PromotionSummary: the events of earlier releases
             Confidential OwnerText PoolRules RolePasswords ServerRules: the syntax of a file or record
-            StatusAdvice: the names of commands
+            StatusAdvice StatusText: the names of commands
+            HostLabels: it changes only the presentation of a message, and decides nothing
             """;
 
     /// Other programs translate their messages, and ours are reworded. This rule does not see a phrase that is in a constant.

@@ -17,6 +17,9 @@ public sealed interface ControlRequest {
     /// Returns the status document.
     record Status() implements ControlRequest {}
 
+    /// Returns the hosts of the nodes and backends, without contacting any of them.
+    record Hosts() implements ControlRequest {}
+
     /// Stops the daemon in order.
     record Stop() implements ControlRequest {}
 
@@ -110,6 +113,7 @@ public sealed interface ControlRequest {
     default String command() {
         return switch (this) {
             case Status _ -> "status";
+            case Hosts _ -> "hosts";
             case Stop _ -> "stop";
             case Reload _ -> "reload";
             case Switchover _ -> "switchover";
@@ -139,6 +143,7 @@ public sealed interface ControlRequest {
             case Configure _ -> ControlLimits.CONFIGURE_TIMEOUT;
             case Doctor(_, _, Duration limit) -> limit.plus(ControlLimits.DOCTOR_ALLOWANCE);
             case Status _,
+                    Hosts _,
                     Stop _,
                     Reload _,
                     Switchover _,
@@ -175,6 +180,7 @@ public sealed interface ControlRequest {
                             .put("value", change.value())
                             .put("apply", apply);
             case Status _,
+                    Hosts _,
                     Stop _,
                     Reload _,
                     Pause _,
@@ -194,6 +200,7 @@ public sealed interface ControlRequest {
         String command = json.text("command");
         return switch (command) {
             case "status" -> new Status();
+            case "hosts" -> new Hosts();
             case "stop" -> new Stop();
             case "reload" -> new Reload();
             case "switchover" -> new Switchover(nodeId(json));

@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.control;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,9 +15,11 @@ import org.pgwatchdog.bridge.conf.DaemonPlace;
 import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.bridge.hook.HookNode;
 import org.pgwatchdog.bridge.hook.HookPlaceholders;
+import org.pgwatchdog.daemon.hosts.ClusterHosts;
+import org.pgwatchdog.daemon.hosts.HostList;
 
 /// The arguments of `pgwatchdog notify`, from the command line or the spool directory.
-/// Immutable once parsed.
+/// Not thread-safe.
 public final class NotifyArguments {
     private static final Set<String> FLAGS = Set.of("--by-operator", "--no-wait");
     private static final Set<String> VALUES =
@@ -36,6 +39,9 @@ public final class NotifyArguments {
                     "--node-id",
                     "--socket");
 
+    private static final List<String> BACKENDS =
+            List.of("--node", "--new-main", "--old-main", "--old-primary");
+
     private final List<Path> files = new ArrayList<>();
     private final Map<String, String> values = new HashMap<>();
     private final Set<String> flags = new HashSet<>();
@@ -50,6 +56,19 @@ public final class NotifyArguments {
         NotifyArguments parsed = new NotifyArguments();
         parsed.read(words.iterator());
         return parsed;
+    }
+
+    /// Replaces host names by backend numbers. `notify.sh` leaves such arguments to Java, so the spool has only numbers.
+    ///
+    /// @throws IllegalArgumentException if a name does not identify one backend
+    public void resolveHosts() throws IOException {
+        for (String option : BACKENDS) {
+            String value = text(option);
+            if (!value.isEmpty() && HostList.number(value).isEmpty()) {
+                HostList backends = ClusterHosts.find(socket(), configuration()).backends();
+                values.put(option, Integer.toString(backends.resolve(value)));
+            }
+        }
     }
 
     /// Whether the caller wants the daemon's answer.
@@ -90,13 +109,16 @@ public final class NotifyArguments {
         if (!text("--socket").isEmpty()) {
             return Path.of(text("--socket"));
         }
-        List<Path> read = files.isEmpty() ? StandardFiles.find() : files;
+        List<Path> read = configuration();
         if (read.isEmpty()) {
             throw new IllegalArgumentException("-f FILE or --socket PATH is missing");
         }
         OptionalInt id =
                 values.containsKey("--node-id")
-                        ? OptionalInt.of(whole("--node-id", 0))
+                        ? OptionalInt.of(
+                                text("--node-id").isEmpty()
+                                        ? 0
+                                        : ClusterHosts.nodeId(text("--node-id"), read))
                         : OptionalInt.empty();
         DaemonPlace place =
                 DaemonPlace.find(read, id)
@@ -107,6 +129,10 @@ public final class NotifyArguments {
                                                 + " does not say where the daemon listens; run pgwatchdog"
                                                 + " check-config, or specify --socket PATH"));
         return ControlSocketPath.of(place.directory(), place.wdPort());
+    }
+
+    private List<Path> configuration() {
+        return files.isEmpty() ? StandardFiles.find() : files;
     }
 
     private void read(Iterator<String> words) {

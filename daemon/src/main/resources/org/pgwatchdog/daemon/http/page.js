@@ -64,15 +64,15 @@ function problems(s) {
   if (s.zone?.code) add("warn", ["Availability zone ", word(s.zone.name ?? "of this node"), " is ", word(s.zone.state), s.zone.messages.length ? ": " : "", word(s.zone.messages.join("; ")), " ", word(s.zone.error ?? "")], s.zone.remedy, s.zone.since);
   if (s.outside && !s.outside.reached) add("bad", ["This node cannot reach any of its np_targets: ", word(s.outside.detail)], null, s.outside.since);
   for (const b of s.backends) {
-    if (b.status === "down" || b.status === "quarantine") add(b.role === "primary" ? "bad" : "warn", [`PostgreSQL ${b.id} is ${b.status === "down" ? "down" : "in quarantine on this node"}`]);
-    if (b.replication?.trouble) add("warn", [`PostgreSQL ${b.id}: `, word(b.replication.trouble.cause)], b.replication.trouble.remedy);
+    if (b.status === "down" || b.status === "quarantine") add(b.role === "primary" ? "bad" : "warn", [`Backend ${b.id} is ${b.status === "down" ? "down" : "in quarantine on this node"}`]);
+    if (b.replication?.trouble) add("warn", [`Backend ${b.id}: `, word(b.replication.trouble.cause)], b.replication.trouble.remedy);
   }
   if (s.noPrimary) add("bad", ["There is no primary: ", word(s.noPrimary)]);
   if (s.failover?.verdict === "unknown") add("warn", ["It is unknown whether a failover would succeed: ", word(s.failover.obstacle)]);
   else if (s.failover && !s.failover.ready) add("bad", ["A failover is not possible: ", word(s.failover.obstacle)]);
   for (const w of s.failover?.warnings ?? []) {
     const listed = s.backends.find(b => b.id === w.backend)?.replication?.trouble;
-    if (listed?.code !== w.code || listed.cause !== w.cause) add("warn", [`PostgreSQL ${w.backend}: `, word(w.cause)], w.remedy);
+    if (listed?.code !== w.code || listed.cause !== w.cause) add("warn", [`Backend ${w.backend}: `, word(w.cause)], w.remedy);
   }
   if (s.paused) add("warn", ["The cluster is paused: there are no elections, and the virtual IP does not move"], "pgwatchdog resume");
   if (s.maintenance) add("warn", ["Maintenance mode: PostgreSQL is neither failed over nor fenced"]);
@@ -107,7 +107,7 @@ const SIGNS = {ok: "\u2713", warn: "!", bad: "\u2715"};
 
 function showHead(level, head, but, more) {
   const box = $("verdict");
-  document.title = `${head} · pgwatchdog`;
+  document.title = `${withHosts(head)} · pgwatchdog`;
   const said = `${head}${but && ". "}${but}`;
   if ($("said").textContent !== said) $("said").textContent = said; // Read aloud once, not with each second.
   const colour = {ok: "%2314713f", warn: "%23c07a00", bad: "%23b3221c"}[level];
@@ -174,7 +174,7 @@ function nodeCard(s, node) {
   const heard = node.heardMs ?? node.lastHeardMs;
   const role = isLeading(node) ? node.role === "active" ? "\u2605 leader" : "leader without a quorum" : STATES[node.code] ?? node.state.toLowerCase();
   const card = el("li", `card${isServing(node) ? " leads" : ""}${isGone(node) ? " gone" : ""}`,
-    el("h3", "", `Node ${node.id}`, el("span", isServing(node) ? "ok" : node.code === LOST || isLeading(node) ? "bad" : "quiet", role)),
+    el("h3", "", new Text(`Node ${node.id}`), el("span", isServing(node) ? "ok" : node.code === LOST || isLeading(node) ? "bad" : "quiet", role)),
     el("p", "host", word(`${node.host}:${node.pgpoolPort}`), node.kind === "native" ? " · built-in watchdog" : ""),
     aliveLine(s, node, heard === null ? null : Date.now() - heard));
   if (node.pgpoolUp === false) card.append(el("p", "bad", "Pgpool-II is down"));
@@ -199,7 +199,7 @@ function stepLine({name, doneBytes, totalBytes, elapsedMs, remainingMs, idleMs})
 function replicationLines(r) {
   if (!r) return [];
   const doing = r.state === "primary" ? "writes" : r.state === "unknown" ? "no answer" : r.state !== "standby" ? r.state.replace("-", " ")
-    : !r.streaming ? "receives nothing" : r.follows === null ? "streams from elsewhere" : `follows PostgreSQL ${r.follows}`;
+    : !r.streaming ? "receives nothing" : r.follows === null ? "streams from elsewhere" : `follows backend ${r.follows}`;
   const lines = [el("p", "quiet", [HALTED.get(`${r.state} ${r.trouble?.code}`) ?? doing, r.timeline && `timeline ${r.timeline}`, r.slot && `slot ${r.slot}`].filter(Boolean).join(", "))];
   lines.push(...(r.steps ?? []).map(stepLine));
   if (r.trouble) lines.push(el("p", "bad", r.trouble.cause), el("p", "", r.trouble.remedy));
@@ -210,7 +210,7 @@ function backendCard(b) {
   const bad = b.status === "down" || b.status === "quarantine";
   const known = b.status !== "unknown";
   return el("li", `card${bad ? " gone" : ""}${b.role === "primary" && !bad ? " primary" : ""}`,
-    el("h3", "", `PostgreSQL ${b.id}`, el("span", "quiet", b.role === "unknown" ? "" : b.role)),
+    el("h3", "", new Text(`Backend ${b.id}`), el("span", "quiet", b.role === "unknown" ? "" : b.role)),
     el("p", "host", word(`${b.host}:${b.port}`)),
     el("p", bad ? "bad" : known ? "" : "quiet", known ? b.status === "waiting" ? "up" : b.status : "state unknown on this node",
       b.lagBytes ? `, ${bytes(b.lagBytes)} behind` : b.lagBytes === 0 && b.role === "standby" ? ", up to date" : ""),
@@ -224,7 +224,7 @@ function showFailover(forecast) {
   if (!forecast) return;
   const loss = forecast.synchronous ? "no acknowledged commit" : `recent commits (now ${bytes(forecast.lossBytes)} of WAL)`;
   line.replaceChildren(forecast.ready
-    ? el("span", "", `Failover: ready. PostgreSQL ${forecast.successor} would be promoted; ${loss} would be lost.`)
+    ? el("span", "", `Failover: ready. Backend ${forecast.successor} would be promoted; ${loss} would be lost.`)
     : forecast.verdict === "unknown" ? el("span", "warn", "Failover: unknown: ", word(forecast.obstacle), ".")
     : el("span", "bad", "Failover: NOT POSSIBLE: ", word(forecast.obstacle), "."));
   if (forecast.replayMs >= NOTICEABLE_REPLAY) line.append(el("span", "warn", ` WAL replay would delay the failover by about ${span(forecast.replayMs)}.`));
@@ -234,7 +234,7 @@ function showFailover(forecast) {
 function showPrimaryChanges(changes = []) {
   $("primaries").hidden = !changes.length;
   $("primaries").querySelector("tbody").replaceChildren(...changes.map(({at, kind, from, to, lostBytes, commitsKept}) => el("tr", "",
-    ...[when(at), word(kind), from === null ? "no primary" : `PostgreSQL ${from}`, `PostgreSQL ${to}`,
+    ...[when(at), word(kind), from === null ? "no primary" : `Backend ${from}`, `Backend ${to}`,
       lostBytes === 0 ? "none" : [lostBytes && bytes(lostBytes), commitsKept && "no acknowledged commit"].filter(Boolean).join(", ") || "unknown"].map(text => el("td", "", text)))));
 }
 
@@ -279,7 +279,7 @@ function drawWays() {
     }
   }
   const leader = s.vip.address && s.clients?.state !== "not-served" ? s.nodes.find(n => isServing(n)) : null;
-  $("legend").textContent = [leader ? "Green line: the path of client connections." : "", s.nodes.length > 1 && (row || column) ? `Thin lines: the connections of node ${s.local.id} to the other nodes.` : ""].join(" ").trim();
+  $("legend").textContent = [leader ? "Green line: the path of client connections." : "", s.nodes.length > 1 && (row || column) ? withHosts(`Thin lines: the connections of node ${s.local.id} to the other nodes.`) : ""].join(" ").trim();
   if (!leader) return;
   const primary = document.querySelector("#backends .primary");
   const stops = [box($("address")), cards.get(leader.id), ...primary ? [box(primary)] : []];
@@ -389,7 +389,7 @@ function drawDay(told, takeovers) {
   lanes.replaceChildren(lane([], stages, place, width, ...buttons), el("div", "lane axis", el("div", "track", ...ticks)));
   words.replaceChildren(el("p", "quiet", `Marks: ${Object.values(KINDS).map(([sign, what]) => `${sign} ${what}`).join(", ")}. Select a mark to see its events.`));
   $("day-missing").hidden = !cluster?.missingNodes.length;
-  $("day-missing").textContent = `These figures lack the observations of node ${cluster?.missingNodes.join(" and node ")}.`;
+  $("day-missing").textContent = withHosts(`These figures lack the observations of node ${cluster?.missingNodes.join(" and node ")}.`);
 }
 
 let dayAt = 0;
@@ -436,7 +436,7 @@ function followTakeovers(last) {
 let shown = null, shownAt = 0, source = null, heard = 0;
 
 function show(s) {
-  shown = s;
+  shown = hosts = s;
   shownAt = Date.now();
   const found = problems(s);
   s.nodes.sort((a, b) => a.id - b.id);

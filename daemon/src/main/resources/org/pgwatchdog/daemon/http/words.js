@@ -7,11 +7,47 @@ const $ = id => document.getElementById(id);
 /** Without characters that are not seen but change what is. */
 const plain = text => String(text).replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, "\uFFFD");
 
-/** An element with a class; strings in it become text. */
+/** The nodes and backends of the latest status. The report of a takeover has none. */
+let hosts = {nodes: [], backends: []};
+
+/** The host of a node or backend, with the port if it shares the host. */
+function hostOf(list, id) {
+  const one = list.find(other => other.id === Number(id));
+  if (!one || !/^(?!\d+$)[\w:][\w.:-]*$/.test(one.host)) return null;
+  if (list.every(other => other === one || other.host.toLowerCase() !== one.host.toLowerCase())) return one.host;
+  return `${one.host.includes(":") ? `[${one.host}]` : one.host}:${one.wdPort ?? one.port}`;
+}
+
+const VERBATIM = /(?<!\w)'.*?'(?![\w'])|"[^"\n]*"|\/[\w.-]+ \w+ \d|printed: .*|(?:ERROR|FATAL|DETAIL): [^;\n]*/.source;
+const COMMAND = /(pgwatchdog (?:database (?:copy|follow|(?:promote|switchover)(?: --force)? --to)|notify \w+ --node) )(\d+)/.source;
+const MENTION = /((?<![^\s(])(?:[Nn]ode|[Bb]ackend)(?: \d+|s \[\d+(?:, \d+)*]|s \d+(?:(?:, | and )\d+)*))/.source;
+const END = /(?![\w/-]|[.:]\w)/.source;
+const PART = new RegExp(`${VERBATIM}|${COMMAND}${END}|${MENTION}${END}( \\()?`, "g");
+
+/** Turns "backend 1" into "backend 1 (pg2)", by the rules of the class HostLabels. */
+function withHosts(text) {
+  const labeled = new Set();
+  return text.replace(PART, (part, command, argument, mention, remark, at) => {
+    if (command) {
+      const name = hostOf(hosts.backends, argument);
+      return name && !/^(localhost|127\.|::1|\[)/i.test(name) ? command + name : part;
+    }
+    if (!mention || labeled.has(mention.toLowerCase())) return part;
+    labeled.add(mention.toLowerCase());
+    const names = mention.match(/\d+/g).map(id => hostOf(/^node/i.test(mention) ? hosts.nodes : hosts.backends, id));
+    if (names.includes(null)) return part;
+    const host = names[0].replace(/:\d+$/, "").replace(/[.[\]]/g, "\\$&"), label = names.join(", ");
+    if (new RegExp(`^ ("|(\\(|at |is |on )['"[]?${host}(?![\\w-]))`).test(text.slice(at + mention.length))) return part;
+    if (remark) return `${mention} (${label}, `;
+    return text.lastIndexOf("(", at) > text.lastIndexOf(")", at) ? `${mention} on ${label}` : `${mention} (${label})`;
+  });
+}
+
+/** An element with a class; strings in it become text, with host names. */
 function el(tag, kind, ...inside) {
   const made = document.createElement(tag);
   if (kind) made.className = kind;
-  made.append(...inside.filter(one => one !== null && one !== "").map(one => one instanceof Node ? one : plain(one)));
+  made.append(...inside.filter(one => one !== null && one !== "").map(one => one instanceof Node ? one : withHosts(plain(one))));
   return made;
 }
 

@@ -51,11 +51,11 @@ final class AwsOptions {
 
     @Option(
             names = "--node-id",
-            paramLabel = "N",
+            paramLabel = "NODE",
             description =
-                    "This node's ID; default: read from the file pgpool_node_id in the directory"
+                    "This node's host or ID; default: read from the file pgpool_node_id in the directory"
                             + " of the first FILE.")
-    private @Nullable Integer nodeId;
+    private @Nullable String nodeId;
 
     @Option(
             names = "--region",

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog check-config",
-            "  pgwatchdog check-config -f pgpool.conf -f pgwatchdog.conf --node-id 1",
+            "  pgwatchdog check-config -f pgpool.conf -f pgwatchdog.conf --node-id pg2",
             "",
             "Exit codes: 0 valid configuration, 2 invalid configuration or usage."
         })

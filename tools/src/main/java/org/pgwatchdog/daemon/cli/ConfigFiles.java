@@ -14,6 +14,7 @@ import org.pgwatchdog.bridge.conf.SettingsResult;
 import org.pgwatchdog.bridge.conf.StandardFiles;
 import org.pgwatchdog.bridge.conf.WatchdogSettings;
 import org.pgwatchdog.command.Account;
+import org.pgwatchdog.daemon.hosts.ClusterHosts;
 import org.pgwatchdog.daemon.service.ConfigurationTrust;
 import org.pgwatchdog.daemon.service.ServiceUser;
 import picocli.CommandLine.Option;
@@ -31,16 +32,16 @@ final class ConfigFiles {
 
     @Option(
             names = "--node-id",
-            paramLabel = "N",
+            paramLabel = "NODE",
             description =
-                    "This node's ID; default: read from the file pgpool_node_id in the directory"
+                    "This node's host or ID; default: read from the file pgpool_node_id in the directory"
                             + " of the first FILE.")
-    private @Nullable Integer nodeId;
+    private @Nullable String nodeId;
 
     /// The options as the command line sets them.
     ConfigFiles() {}
 
-    ConfigFiles(List<Path> files, @Nullable Integer nodeId) {
+    ConfigFiles(List<Path> files, @Nullable String nodeId) {
         this.files = files;
         this.nodeId = nodeId;
     }
@@ -54,8 +55,14 @@ final class ConfigFiles {
         return areNamed() ? List.copyOf(files) : StandardFiles.find();
     }
 
-    OptionalInt nodeId() {
-        return nodeId == null ? OptionalInt.empty() : OptionalInt.of(nodeId);
+    OptionalInt nodeId() throws BadConfiguration {
+        try {
+            return nodeId == null
+                    ? OptionalInt.empty()
+                    : OptionalInt.of(ClusterHosts.nodeId(nodeId, files()));
+        } catch (IllegalArgumentException e) {
+            throw new BadConfiguration("pgwatchdog: --node-id: " + e.getMessage());
+        }
     }
 
     SettingsResult read() throws BadConfiguration {

@@ -152,7 +152,7 @@ abstract class ConfigureCommand extends DaemonCommand {
                     result.isComplete() ? 0 : Commands.FAILED);
         }
         for (String warning : result.warnings()) {
-            int _ = print("warning: " + Terminal.harmless(warning));
+            int _ = print("warning: " + Terminal.harmless(hosts.label(warning)));
         }
         String summary = summary(change, result, applies);
         return print(
@@ -163,7 +163,7 @@ abstract class ConfigureCommand extends DaemonCommand {
             throws IOException, BadConfiguration {
         ControlAnswer answer = daemon.ask(request);
         if (!answer.done()) {
-            throw new IOException(Terminal.harmless(answer.text()));
+            throw new IOException(Terminal.harmless(hosts.label(answer.text())));
         }
         return OrderJson.read(answer.data(), ConfigurationResult.class);
     }
@@ -183,7 +183,7 @@ abstract class ConfigureCommand extends DaemonCommand {
         int _ =
                 print(
                         "backend "
-                                + outcome.backend()
+                                + hosts.known().backends().label(outcome.backend())
                                 + ":"
                                 + lines.map(Terminal::harmless).collect(Collectors.joining("\n")));
     }
@@ -223,7 +223,10 @@ abstract class ConfigureCommand extends DaemonCommand {
             parts.add(
                     "PostgreSQL was not available on "
                             + named(result.offline())
-                            + " (to start a server, run: pgwatchdog database follow N)");
+                            + "; to start a server, run: pgwatchdog database follow "
+                            + (result.offline().size() == 1
+                                    ? result.offline().getFirst().toString()
+                                    : "HOST"));
         }
         if (result.needsRestart()) {
             parts.add("the value takes effect only after: pgwatchdog database restart");

@@ -12,6 +12,7 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.control.ControlSocketPath;
+import org.pgwatchdog.daemon.hosts.ClusterHosts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,6 +48,11 @@ final class DaemonAddress {
             return ControlSocketPath.of(place.get().directory(), place.get().wdPort());
         }
         return LocalDaemon.of(config.settings()).socket();
+    }
+
+    /// See [ClusterHosts#find].
+    ClusterHosts hosts() throws IOException, BadConfiguration {
+        return ClusterHosts.find(socket(), config.files());
     }
 
     /// Whether the configuration is at hand.

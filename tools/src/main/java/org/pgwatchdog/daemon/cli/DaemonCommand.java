@@ -16,24 +16,32 @@ import picocli.CommandLine.Spec;
 abstract class DaemonCommand implements Callable<Integer> {
     @Mixin final DaemonAddress daemon = new DaemonAddress();
 
+    final CommandHosts hosts = new CommandHosts(daemon::hosts);
+
     @Spec private @Nullable CommandSpec spec;
 
     final CommandLine commandLine() {
         return Objects.requireNonNull(spec).commandLine();
     }
 
-    /// Prints a successful answer to standard output and a failure to standard error. Returns the exit code.
+    /// Prints a successful answer to standard output and a failure to standard error, with host names. Returns the exit code.
     final int print(ControlAnswer answer) {
         if (answer.done()) {
-            return print(answer.text());
+            return print(hosts.label(answer.text()));
         }
         PrintWriter err = commandLine().getErr();
-        err.println("pgwatchdog " + commandLine().getCommandName() + ": " + answer.text());
+        err.println(
+                "pgwatchdog " + commandLine().getCommandName() + ": " + hosts.label(answer.text()));
         err.flush();
         return Commands.FAILED;
     }
 
-    /// Prints the result of a success, and returns its exit code.
+    /// Prints one line to standard error, with host names.
+    final void printProgress(String line) {
+        Terminal.printLine(commandLine().getErr(), hosts.label(line));
+    }
+
+    /// Prints the result of a success as it is, and returns its exit code.
     final int print(String result) {
         PrintWriter out = commandLine().getOut();
         out.println(result);

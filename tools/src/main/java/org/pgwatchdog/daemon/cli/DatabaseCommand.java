@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.cli;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -35,11 +36,13 @@ import picocli.CommandLine.Parameters;
         footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog database switchover    # before you reboot the primary's host",
-            "  pgwatchdog database copy 2        # create a standby on an empty host"
+            "  pgwatchdog database copy pg3      # create a standby on an empty host"
         })
 final class DatabaseCommand extends CommandGroup {
     private static final String TO =
-            "The backend to promote; default: the standby with the most WAL.";
+            "The host or number of the backend to promote; default: the standby with the most WAL.";
+    private static final String BACKEND =
+            "The backend's host, or its number in pgpool.conf. Specify HOST:PORT if the host has several backends.";
 
     /// `pgwatchdog database switchover`.
     @Command(
@@ -51,16 +54,23 @@ final class DatabaseCommand extends CommandGroup {
             },
             footer = {
                 "  pgwatchdog database switchover",
-                "  pgwatchdog database switchover --to 1"
+                "  pgwatchdog database switchover --to pg2"
             })
     static final class Switchover extends DiscardingStep {
         @Option(names = "--to", paramLabel = "BACKEND", description = TO)
-        private int successor = -1;
+        private @Nullable String to;
 
         @Option(
                 names = "--yes",
                 description = "Do not ask before logical replication slots are lost.")
         private boolean confirmed;
+
+        private int successor;
+
+        @Override
+        void resolveHosts() throws IOException, BadConfiguration {
+            successor = hosts.backend(to);
+        }
 
         @Override
         List<String> losses(Losses known) throws BadConfiguration {
@@ -128,21 +138,22 @@ final class DatabaseCommand extends CommandGroup {
             })
     static final class Promote extends DiscardingStep {
         @Option(names = "--to", paramLabel = "BACKEND", description = TO)
-        private int successor = -1;
+        private @Nullable String to;
 
         @Option(
                 names = "--old-primary",
                 paramLabel = "BACKEND",
-                description = "The failed primary. Without this option, all backends must respond.")
-        private int old = -1;
+                description =
+                        "The host or number of the failed primary. Without this option, all backends must respond.")
+        private @Nullable String oldPrimary;
 
         @Option(
                 names = "--detached",
                 paramLabel = "BACKEND",
                 description =
-                        "The backend that was detached. The command does nothing unless this"
+                        "The host or number of the backend that was detached. The command does nothing unless this"
                                 + " backend is the old primary.")
-        private @Nullable Integer detached;
+        private @Nullable String detachedBackend;
 
         @Option(
                 names = "--force",
@@ -151,6 +162,17 @@ final class DatabaseCommand extends CommandGroup {
                                 + " This also overrides replication_max_loss and the known"
                                 + " problems of the backend given with --to.")
         private boolean force;
+
+        private int successor;
+        private int old;
+        private int detached;
+
+        @Override
+        void resolveHosts() throws IOException, BadConfiguration {
+            successor = hosts.backend(to);
+            old = hosts.backend(oldPrimary);
+            detached = detachedBackend == null ? old : hosts.backend(detachedBackend);
+        }
 
         @Override
         boolean mayDiscard() {
@@ -164,7 +186,7 @@ final class DatabaseCommand extends CommandGroup {
 
         @Override
         Optional<String> needless() {
-            return detached == null || detached == old
+            return detached == old
                     ? Optional.empty()
                     : Optional.of("backend " + detached + " was not the primary: nothing to do");
         }
@@ -183,10 +205,17 @@ final class DatabaseCommand extends CommandGroup {
                 "The command starts the server, and rewinds it if it has writes that the primary"
                         + " never received. It never takes a new base backup."
             },
-            footer = "  pgwatchdog database follow 2")
+            footer = "  pgwatchdog database follow pg3")
     static final class Follow extends DatabaseStep {
-        @Parameters(paramLabel = "BACKEND", description = "The backend's number in pgpool.conf.")
+        @Parameters(paramLabel = "BACKEND", description = BACKEND)
+        private String target = "";
+
         private int backend;
+
+        @Override
+        void resolveHosts() throws IOException, BadConfiguration {
+            backend = hosts.backend(target);
+        }
 
         @Override
         Order order() {
@@ -206,10 +235,10 @@ final class DatabaseCommand extends CommandGroup {
                         + " tablespaces stay on their volumes, and each volume must have room for"
                         + " the old and the new files. Progress is printed to standard error."
             },
-            footer = "  pgwatchdog database copy 2")
+            footer = "  pgwatchdog database copy pg3")
     static final class Copy extends DiscardingStep {
-        @Parameters(paramLabel = "BACKEND", description = "The backend's number in pgpool.conf.")
-        private int backend;
+        @Parameters(paramLabel = "BACKEND", description = BACKEND)
+        private String target = "";
 
         @Option(
                 names = "--discard",
@@ -230,6 +259,13 @@ final class DatabaseCommand extends CommandGroup {
                         "With --discard or --from-backup, continue even if BACKEND may have commits"
                                 + " that no other server has.")
         private boolean force;
+
+        private int backend;
+
+        @Override
+        void resolveHosts() throws IOException, BadConfiguration {
+            backend = hosts.backend(target);
+        }
 
         @Override
         List<String> losses(Losses known) {

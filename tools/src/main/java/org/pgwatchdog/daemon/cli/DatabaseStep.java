@@ -47,6 +47,9 @@ abstract class DatabaseStep extends DaemonCommand {
         Reply carryOut(Order order) throws IOException, BadConfiguration;
     }
 
+    /// Translates the arguments that identify backends into numbers. It is called before the other methods.
+    void resolveHosts() throws IOException, BadConfiguration {}
+
     abstract Order order();
 
     /// Why there is nothing to do; empty if there is something.
@@ -55,13 +58,17 @@ abstract class DatabaseStep extends DaemonCommand {
     }
 
     @Override
-    public Integer call() throws IOException, BadConfiguration, InterruptedException {
+    public final Integer call() throws IOException, BadConfiguration, InterruptedException {
+        resolveHosts();
+        return run();
+    }
+
+    int run() throws IOException, BadConfiguration, InterruptedException {
         if (needless().isPresent()) {
-            return print(needless().get());
+            return print(hosts.label(needless().get()));
         }
         int rebuilt = order().kind().isForLeader() ? -1 : order().backend();
-        try (var _ =
-                new LongStepOutput(commandLine().getErr(), rebuilt).watching(daemon.socket())) {
+        try (var _ = new LongStepOutput(this::printProgress, rebuilt).watching(daemon.socket())) {
             return execute();
         }
     }
@@ -81,7 +88,7 @@ abstract class DatabaseStep extends DaemonCommand {
                 new StandaloneReplication(
                         daemon.settings(),
                         UserFiles.keyFile(),
-                        line -> out.format("%s%n", line).flush())) {
+                        line -> out.format("%s%n", hosts.label(line)).flush())) {
             return finish(here.carryOut(order()), here::carryOut);
         }
     }
@@ -97,7 +104,7 @@ abstract class DatabaseStep extends DaemonCommand {
         try {
             return new Preparation(
                             request -> send(socket, request),
-                            line -> Terminal.printLine(commandLine().getErr(), line),
+                            this::printProgress,
                             shutsDown ? HostShutdown.PREPARATION_MAX : Preparation.UNHURRIED,
                             shutsDown)
                     .prepare(order());
@@ -169,8 +176,7 @@ abstract class DatabaseStep extends DaemonCommand {
         }
         Reply last = first;
         long heard = System.nanoTime();
-        try (ProgressOutput progress =
-                new ProgressOutput(order().backend(), commandLine().getErr())) {
+        try (ProgressOutput progress = new ProgressOutput(order().backend(), this::printProgress)) {
             while (last.succeeded()
                     ? last.busy()
                     : System.nanoTime() - heard < SILENCE_MAX.toNanos()) {

@@ -32,11 +32,14 @@ abstract class DiscardingStep extends DatabaseStep {
     }
 
     @Override
-    public Integer call() throws IOException, BadConfiguration, InterruptedException {
+    int run() throws IOException, BadConfiguration, InterruptedException {
         Optional<Losses> known = mayDiscard() ? status().map(Losses::new) : Optional.empty();
         if (known.isPresent()) {
             for (String loss : losses(known.get())) {
-                commandLine().getErr().format("warning: %s%n", Terminal.harmless(loss)).flush();
+                commandLine()
+                        .getErr()
+                        .format("warning: %s%n", Terminal.harmless(hosts.label(loss)))
+                        .flush();
             }
         } else if (dryRun && mayDiscard()) {
             return print(
@@ -47,7 +50,7 @@ abstract class DiscardingStep extends DatabaseStep {
             return print("dry run: nothing was changed");
         }
         return known.map(this::isConfirmed).orElse(true)
-                ? super.call()
+                ? super.run()
                 : print(ControlAnswer.failed("canceled"));
     }
 

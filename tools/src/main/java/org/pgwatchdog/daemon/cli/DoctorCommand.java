@@ -25,6 +25,7 @@ import org.pgwatchdog.daemon.doctor.check.CheckFinding;
 import org.pgwatchdog.daemon.doctor.check.CheckLimits;
 import org.pgwatchdog.daemon.doctor.host.FirewallCheck;
 import org.pgwatchdog.daemon.doctor.host.NodeSubject;
+import org.pgwatchdog.daemon.hosts.ClusterHosts;
 import org.pgwatchdog.daemon.service.BootUnits;
 import org.pgwatchdog.daemon.service.ServiceUser;
 import org.pgwatchdog.daemon.wiring.StartupFailure;
@@ -79,6 +80,8 @@ final class DoctorCommand implements Callable<Integer> {
 
     @Spec private @Nullable CommandSpec spec;
 
+    private boolean checkedByDaemon;
+
     @Override
     public Integer call() throws Exception {
         long start = System.nanoTime();
@@ -89,9 +92,18 @@ final class DoctorCommand implements Callable<Integer> {
             report = examine(settings);
             report = firewall.map(report::before).orElse(report);
         }
+        // A daemon that has not made the checks may hang, so it is not asked again.
+        var hosts =
+                new CommandHosts(() ->
+                        checkedByDaemon
+                                ? ClusterHosts.find(
+                                        LocalDaemon.of(settings).socket(), config.files())
+                                : ClusterHosts.of(settings));
         var out = Objects.requireNonNull(spec).commandLine().getOut();
         out.println(
-                json ? report.json() : report.table(Duration.ofNanos(System.nanoTime() - start)));
+                json
+                        ? report.json()
+                        : hosts.label(report.table(Duration.ofNanos(System.nanoTime() - start))));
         out.flush();
         return report.passed() ? 0 : Commands.FAILED;
     }
@@ -108,6 +120,7 @@ final class DoctorCommand implements Callable<Integer> {
         try {
             ControlAnswer answer = ControlClient.exchange(daemon.socket(), request);
             if (answer.done()) {
+                checkedByDaemon = true;
                 return DoctorReport.parse(answer.data().getAsJsonArray())
                         .after(
                                 CheckFinding.ok(

@@ -1,5 +1,6 @@
 package org.pgwatchdog.daemon.cli;
 
+import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import picocli.CommandLine.Command;
 
@@ -16,6 +17,7 @@ final class DumpCommand extends DaemonCommand {
 
     @Override
     public Integer call() throws Exception {
-        return print(daemon.ask(new ControlRequest.Dump()));
+        ControlAnswer answer = daemon.ask(new ControlRequest.Dump());
+        return answer.done() ? print(answer.text()) : print(answer);
     }
 }

@@ -75,6 +75,6 @@ final class EventsCommand extends DaemonCommand {
             out.println(day);
             shown = day;
         }
-        out.println(fact.toLine(ZoneId.systemDefault()));
+        out.println(hosts.label(fact.toLine(ZoneId.systemDefault())));
     }
 }

@@ -3,6 +3,7 @@ package org.pgwatchdog.daemon.cli;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.files.DurableFiles;
 import org.pgwatchdog.command.files.FileMetadata;
@@ -10,6 +11,7 @@ import org.pgwatchdog.daemon.control.ControlAnswer;
 import org.pgwatchdog.daemon.control.ControlRequest;
 import org.pgwatchdog.daemon.explain.StoryPage;
 import org.pgwatchdog.daemon.explain.TakeoverReport;
+import org.pgwatchdog.daemon.hosts.HostList;
 import org.pgwatchdog.daemon.json.JsonIn;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -78,7 +80,10 @@ final class ExplainCommand extends DaemonCommand {
             return print(answer.data().toString());
         }
         if (html != null && answer.done()) {
-            return print(write(answer, html));
+            return write(answer, html);
+        }
+        if (primary && answer.done()) {
+            return print(ControlAnswer.done(answer.text() + legend()));
         }
         boolean plain = which == null && !list && !primary && !json && html == null;
         return print(plain ? moreRecent(answer) : answer);
@@ -97,20 +102,28 @@ final class ExplainCommand extends DaemonCommand {
         return ControlAnswer.done(
                 "The most recent change was a change of the PostgreSQL primary.\n\n"
                         + change.text()
+                        + legend()
                         + (takeover.done()
                                 ? "\n\nFor the latest takeover of the virtual IP, see pgwatchdog explain last"
                                 : ""));
     }
 
-    private static ControlAnswer write(ControlAnswer story, Path file) {
+    private int write(ControlAnswer story, Path file) {
         try {
-            String page = StoryPage.of(story.data(), story.text());
+            String page = StoryPage.of(story.data(), hosts.label(story.text()));
             DurableFiles.edit(
                     file, page.getBytes(StandardCharsets.UTF_8), FileMetadata.underUmask(0666));
-            return ControlAnswer.done("written to " + file);
+            return print("written to " + file);
         } catch (IOException failed) {
-            return ControlAnswer.failed("cannot write " + file + ": " + failed);
+            return print(ControlAnswer.failed("cannot write " + file + ": " + failed));
         }
+    }
+
+    /// The hosts for the column `node` in the timeline of a promotion.
+    private String legend() {
+        HostList nodes = hosts.known().nodes();
+        List<String> labels = nodes.entries().stream().map(one -> nodes.label(one.id())).toList();
+        return labels.isEmpty() ? "" : "\n\nNodes: " + String.join(", ", labels);
     }
 
     private int number() throws BadConfiguration {

@@ -1,12 +1,12 @@
 package org.pgwatchdog.daemon.cli;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.time.Waits;
@@ -25,13 +25,13 @@ final class LongStepOutput implements AutoCloseable {
     /// A line is printed for each tenth of a step, and otherwise after this time.
     private static final Duration INTERVAL = Duration.ofSeconds(30);
 
-    private final PrintWriter out;
+    private final Consumer<String> out;
     private final int rebuilt;
     private final Map<String, Status.Step> printed = new HashMap<>();
     private volatile boolean closed;
 
     /// @param rebuilt the backend whose base backup [ProgressOutput] prints; negative if there is none
-    LongStepOutput(PrintWriter out, int rebuilt) {
+    LongStepOutput(Consumer<String> out, int rebuilt) {
         this.out = out;
         this.rebuilt = rebuilt;
     }
@@ -62,7 +62,7 @@ final class LongStepOutput implements AutoCloseable {
                     && !(backend == rebuilt && isCopying(step))
                     && isDue(step, printed.get(key))) {
                 printed.put(key, step);
-                Terminal.printLine(out, "backend " + backend + ": " + AmountText.progress(step));
+                out.accept("backend " + backend + ": " + AmountText.progress(step));
             }
         }
     }

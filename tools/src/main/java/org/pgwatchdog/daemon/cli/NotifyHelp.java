@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
                 "Reports a failover or failback of the local Pgpool-II to the local daemon."
                         + " Pgpool-II calls it from failover_command; see pgwatchdog notify"
                         + " --help.",
-        footer = {"  pgwatchdog notify failover --node 1 -f /etc/pgpool2/pgpool.conf"})
+        footer = {"  pgwatchdog notify failover --node pg2 -f /etc/pgpool2/pgpool.conf"})
 @SuppressWarnings("UnusedVariable") // The library reads the fields.
 final class NotifyHelp implements Runnable {
     @Mixin private DaemonAddress daemon = new DaemonAddress();
@@ -24,7 +24,7 @@ final class NotifyHelp implements Runnable {
     @Option(
             names = "--node",
             paramLabel = "%d",
-            description = "The backend that the event concerns.")
+            description = "The host or number of the backend that the event concerns.")
     private String node = "";
 
     @Option(

@@ -1,8 +1,8 @@
 package org.pgwatchdog.daemon.cli;
 
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.progress.StepProgress;
@@ -17,12 +17,12 @@ final class ProgressOutput implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(30);
 
     private final int backend;
-    private final PrintWriter out;
+    private final Consumer<String> out;
     private final Terminal.Waiting waiting = Terminal.waiting(WAITING);
     private Reply.@Nullable Progress printed;
     private Duration printedAt = Duration.ZERO;
 
-    ProgressOutput(int backend, PrintWriter out) {
+    ProgressOutput(int backend, Consumer<String> out) {
         this.backend = backend;
         this.out = out;
     }
@@ -42,8 +42,7 @@ final class ProgressOutput implements AutoCloseable {
                         .map(step -> AmountText.timeLeft(step.remainingMillis()))
                         .findFirst()
                         .orElse("");
-        Terminal.printLine(
-                out,
+        out.accept(
                 "backend %d: copied %d of %d MB (%d%%)%s"
                         .formatted(
                                 backend,

@@ -56,8 +56,8 @@ final class RestartCommand extends DaemonCommand {
                 new RollingRestart(
                         backends,
                         order -> DatabaseStep.send(socket, order),
-                        line -> out.format("%s%n", Terminal.harmless(line)).flush());
-        try (var _ = new LongStepOutput(commandLine().getErr(), -1).watching(socket)) {
+                        line -> out.format("%s%n", Terminal.harmless(hosts.label(line))).flush());
+        try (var _ = new LongStepOutput(this::printProgress, -1).watching(socket)) {
             Reply reply = restart.run(allowDifferences, dryRun);
             return print(
                     reply.succeeded()

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.daemon.setup.AccessRequest;
@@ -189,11 +188,11 @@ final class SetupCommand implements Callable<Integer> {
 
     @Option(
             names = "--node-id",
-            paramLabel = "N",
+            paramLabel = "NODE",
             description =
-                    "This node's ID; default: detected from pgpool_node_id, the host name and the"
+                    "This node's host or ID; default: detected from pgpool_node_id, the host name and the"
                             + " host's addresses.")
-    private @Nullable Integer nodeId;
+    private @Nullable String nodeId;
 
     @Option(
             names = "--witness",
@@ -280,7 +279,7 @@ final class SetupCommand implements Callable<Integer> {
                 Optional.ofNullable(vip),
                 given,
                 generatesKey,
-                nodeId == null ? OptionalInt.empty() : OptionalInt.of(nodeId),
+                Optional.ofNullable(nodeId),
                 editsPool || updatesRoles || updatesAccess || joins,
                 new ReplicationRequest(
                         managesReplication || editsPostgres || primary != null || joins,

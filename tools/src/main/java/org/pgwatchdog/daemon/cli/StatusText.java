@@ -11,12 +11,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.daemon.client.Status.Backend;
 import org.pgwatchdog.daemon.client.Status.Node;
 import org.pgwatchdog.daemon.client.Status.Problem;
+import org.pgwatchdog.daemon.hosts.ClusterHosts;
+import org.pgwatchdog.daemon.hosts.HostLabels;
 import org.pgwatchdog.daemon.status.HistoryEntry;
 
 /// The status document as text for people, 80 columns wide: the cluster, its nodes, its backends and the latest warnings.
@@ -24,6 +27,11 @@ import org.pgwatchdog.daemon.status.HistoryEntry;
 final class StatusText {
     /// Any busy standby needs a moment to replay its WAL, which is not worth a line.
     private static final long NOTICEABLE_REPLAY_MILLIS = 2_000;
+
+    /// A space, except within a command that repairs a backend, which must stay on one line to be copied.
+    private static final Pattern BREAK =
+            Pattern.compile(
+                    "(?<!pgwatchdog database(?: copy| follow)?) (?!database (?:copy|follow) )");
 
     private static final int WIDTH = 80;
     private static final int LABEL = 10;
@@ -37,12 +45,14 @@ final class StatusText {
     private final StringBuilder text = new StringBuilder();
     private final Status status;
     private final Status.Vip vip;
+    private final ClusterHosts hosts;
     private final boolean colours;
     private final ZoneId zone;
 
     private StatusText(Status status, boolean colours, ZoneId zone) {
         this.status = status;
         this.vip = status.vip();
+        this.hosts = status.hosts();
         this.colours = colours;
         this.zone = zone;
     }
@@ -71,7 +81,7 @@ final class StatusText {
 
     private void cluster() {
         Status.Local own = status.local();
-        line("node", own.id() + "  " + own.state() + " (" + own.role() + ")");
+        line("node", hosts.nodes().label(own.id()) + "  " + own.state() + " (" + own.role() + ")");
         if (status.leader()
                 instanceof
                 Status.Leader(int id, String name, String since, long term, var primaryNode)) {
@@ -378,20 +388,33 @@ final class StatusText {
         }
         for (Backend backend : status.backends()) {
             if (answers.unresolved().contains(backend.id())) {
-                line(
-                        "backend " + backend.id(),
+                trouble(
+                        backend,
                         "the host name " + backend.host() + " could not be resolved on this host",
-                        Tone.BAD);
-                more("check the name, the DNS servers and /etc/hosts", Tone.PLAIN);
+                        "check the name, the DNS servers and /etc/hosts");
             }
-            backend.trouble()
-                    .ifPresent(trouble -> {
-                        line("backend " + backend.id(), trouble.cause(), Tone.BAD);
-                        if (!trouble.remedy().isEmpty()) {
-                            more(trouble.remedy(), Tone.PLAIN);
-                        }
-                    });
+            backend.trouble().ifPresent(one -> trouble(backend, one.cause(), one.remedy()));
         }
+    }
+
+    /// The backend is a heading, because it is too wide for the column of labels.
+    private void trouble(Backend backend, String cause, String remedy) {
+        String[] lines =
+                withHosts("backend " + backend.id() + ":\n" + Terminal.harmless(cause))
+                        .split("\n", 2);
+        text.append(lines[0]).append('\n');
+        wrap("", lines[1], Tone.BAD);
+        if (!remedy.isEmpty()) {
+            more(remedy, Tone.PLAIN);
+        }
+    }
+
+    private String withHosts(String message) {
+        return HostLabels.add(message, () -> hosts);
+    }
+
+    private String backendLabel(@Nullable Integer id) {
+        return id == null ? "-" : hosts.backends().label(id);
     }
 
     private void longSteps() {
@@ -412,11 +435,10 @@ final class StatusText {
                     forecast.synchronous()
                             ? "no acknowledged commit"
                             : "recent commits (now " + bytes(forecast.lossBytes()) + " of WAL)";
-            // This line is at most a few characters too long, and scripts can match it if it is
-            // whole.
+            // This line is not wrapped, so that scripts can match it.
             text.append(
                     "Failover: ready. Backend "
-                            + forecast.successor()
+                            + backendLabel(forecast.successor())
                             + " would be promoted; "
                             + loss
                             + " would be lost.\n");
@@ -452,9 +474,11 @@ final class StatusText {
         };
     }
 
-    private static String doing(Status.Replication known) {
+    private String doing(Status.Replication known) {
         String follows =
-                known.follows() == null ? "streams from elsewhere" : "follows " + known.follows();
+                known.follows() == null
+                        ? "streams from elsewhere"
+                        : "follows " + backendLabel(known.follows());
         if (known.detachedByOperator()) {
             follows += ", detached by an operator";
         } else if (known.neverPromoted()) {
@@ -489,13 +513,13 @@ final class StatusText {
                 status.primaryChanges().stream().limit(PRIMARY_CHANGES_MAX).toList()) {
             table.row()
                     .cell(time(change.at()))
-                    .cell(orDash(change.from()))
-                    .cell(Integer.toString(change.to()))
+                    .cell(backendLabel(change.from()))
+                    .cell(backendLabel(change.to()))
                     .cell(lostWal(change))
                     .cell(change.kind());
         }
         text.append('\n');
-        table.appendTo(text, WIDTH, 4, colours);
+        table.appendTo(text, 2 * WIDTH, 4, colours);
     }
 
     private void warnings(List<HistoryEntry> warnings) {
@@ -547,12 +571,16 @@ final class StatusText {
         line(label, value, Tone.PLAIN);
     }
 
-    /// Adds a line. A long value is broken between words, and its further lines are indented.
     private void line(String label, String value, Tone tone) {
+        wrap(label, withHosts(value), tone);
+    }
+
+    /// Adds a line. A long value is broken between words, and its further lines are indented.
+    private void wrap(String label, String value, Tone tone) {
         int indent = Math.max(LABEL, label.length() + 1);
         text.append(label).append(" ".repeat(indent - label.length()));
         StringBuilder row = new StringBuilder();
-        for (String word : Terminal.harmless(value).split(" ", -1)) {
+        for (String word : BREAK.split(Terminal.harmless(value), -1)) {
             if (!row.isEmpty() && indent + row.length() + 1 + word.length() > WIDTH) {
                 text.append(tone.paint(row.toString(), colours)).append('\n');
                 text.append(" ".repeat(indent));

@@ -24,18 +24,18 @@ import picocli.CommandLine.Option;
                     + " shows which node is the leader. The command waits until the new leader"
                     + " holds the virtual IP, and then prints the new leader."
         },
-        footer = {"  pgwatchdog switchover", "  pgwatchdog switchover --to 2"})
+        footer = {"  pgwatchdog switchover", "  pgwatchdog switchover --to pg3"})
 final class SwitchoverCommand extends DaemonCommand {
     private static final Duration PAUSE = Duration.ofMillis(200);
     private static final Duration STATUS_LIMIT = Duration.ofSeconds(5);
 
     @Option(
             names = "--to",
-            paramLabel = "N",
+            paramLabel = "NODE",
             description =
-                    "The ID of the node that should become the leader; default: the most suitable"
+                    "The host or ID of the node that should become the leader; default: the most suitable"
                             + " standby node.")
-    private @Nullable Integer to;
+    private @Nullable String target;
 
     @Option(
             names = "--timeout",
@@ -46,11 +46,14 @@ final class SwitchoverCommand extends DaemonCommand {
                             + " Default: ${DEFAULT-VALUE}.")
     private int timeoutSeconds;
 
+    private @Nullable Integer to;
+
     @Override
     public Integer call() throws Exception {
+        to = target == null ? null : hosts.node(target);
         int oldLeader = status().leaderId();
         if (to != null && to == oldLeader) {
-            return print("node " + to + " is already the leader");
+            return print(node(to) + " is already the leader");
         }
         long end = System.nanoTime() + Duration.ofSeconds(timeoutSeconds).toNanos();
         OptionalInt wanted = to == null ? OptionalInt.empty() : OptionalInt.of(to);
@@ -71,27 +74,26 @@ final class SwitchoverCommand extends DaemonCommand {
             int leader = status.leaderId();
             if (left && leader == oldLeader && isComplete(status, leader)) {
                 throw new IOException(
-                        "node "
-                                + leader
+                        node(leader)
                                 + " is the leader again, because no other node kept the leadership; see pgwatchdog explain last");
             }
             left |= leader != oldLeader;
             if (leader >= 0 && leader != oldLeader && isComplete(status, leader)) {
                 if (to != null && leader != to) {
                     throw new IOException(
-                            "node " + leader + " became the leader instead of node " + to);
+                            node(leader) + " became the leader instead of " + node(to));
                 }
                 switch (vipOf(leader, status)) {
                     case UP -> {
-                        return print("node " + leader + " leads and has the VIP");
+                        return print(node(leader) + " leads and has the VIP");
                     }
                     case NONE_OR_UNKNOWN -> {
-                        return print("node " + leader + " leads");
+                        return print(node(leader) + " leads");
                     }
                     case NOT_YET ->
                             missing =
-                                    ": node "
-                                            + leader
+                                    ": "
+                                            + node(leader)
                                             + " is the leader, but has not assigned the virtual IP; see its log for the reason";
                 }
             }
@@ -103,6 +105,10 @@ final class SwitchoverCommand extends DaemonCommand {
                         + " s"
                         + missing
                         + "; see pgwatchdog status and pgwatchdog explain");
+    }
+
+    private String node(int id) {
+        return "node " + hosts.known().nodes().label(id);
     }
 
     /// The state of the virtual IP on the new leader.

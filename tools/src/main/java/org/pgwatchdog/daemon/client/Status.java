@@ -7,6 +7,8 @@ import com.google.gson.JsonElement;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.pgwatchdog.daemon.hosts.ClusterHosts;
+import org.pgwatchdog.daemon.hosts.HostList;
 import org.pgwatchdog.daemon.status.DelegateIps;
 
 /// A daemon's status, as far as the tools use it. [org.pgwatchdog.daemon.status.StatusDocument] writes it and says what
@@ -51,6 +53,16 @@ public record Status(
     /// The leader's id; -1 if there is none.
     public int leaderId() {
         return leader == null ? -1 : leader.id();
+    }
+
+    public ClusterHosts hosts() {
+        return ClusterHosts.of(
+                nodes.stream()
+                        .map(one -> new HostList.Entry(one.id(), one.host(), one.wdPort()))
+                        .toList(),
+                backends.stream()
+                        .map(one -> new HostList.Entry(one.id(), one.host(), one.port()))
+                        .toList());
     }
 
     public boolean isLocal(Node node) {

@@ -6,9 +6,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.pgwatchdog.bridge.conf.ConfConversion;
 import org.pgwatchdog.bridge.conf.StandardFiles;
+import org.pgwatchdog.daemon.hosts.HostList;
 
 /// The node of the cluster that this host is.
 ///
@@ -18,7 +20,7 @@ import org.pgwatchdog.bridge.conf.StandardFiles;
 record OwnNode(int id, String reason, boolean isWritten) {
     /// Determines the node, in this order: the command line option, the node's own settings in an old pgpool.conf, the
     /// file beside pgpool.conf, the host's name and addresses.
-    static OwnNode find(OptionalInt asked, Configuration conf, List<String> nodes, Host host)
+    static OwnNode find(Optional<String> asked, Configuration conf, List<String> nodes, Host host)
             throws SetupRefusal {
         if (conf.isLegacy()) {
             return new OwnNode(0, "as wd_hostname says", true);
@@ -26,8 +28,9 @@ record OwnNode(int id, String reason, boolean isWritten) {
         Path file = conf.readFile().resolveSibling(StandardFiles.NODE_ID_FILE);
         OptionalInt written = written(file);
         if (asked.isPresent()) {
-            boolean same = written.equals(asked);
-            return checked(new OwnNode(asked.getAsInt(), "--node-id says so", same), nodes);
+            int id = resolve(asked.get(), conf, nodes);
+            boolean same = written.equals(OptionalInt.of(id));
+            return checked(new OwnNode(id, "--node-id says so", same), nodes);
         }
         OptionalInt converted = conf.convertedNode();
         if (converted.isPresent() && nodes.equals(conf.nodes())) {
@@ -60,6 +63,20 @@ record OwnNode(int id, String reason, boolean isWritten) {
                             + "; give --node-id N, this node's number");
         }
         return found.getFirst();
+    }
+
+    private static int resolve(String argument, Configuration conf, List<String> nodes)
+            throws SetupRefusal {
+        List<HostList.Entry> entries = new ArrayList<>();
+        for (int id = 0; id < nodes.size(); id++) {
+            int port = conf.text("wd_port" + id).flatMap(HostList::number).orElse(0);
+            entries.add(new HostList.Entry(id, nodes.get(id), port));
+        }
+        try {
+            return new HostList("node", entries).resolve(argument);
+        } catch (IllegalArgumentException e) {
+            throw new SetupRefusal("--node-id: " + e.getMessage());
+        }
     }
 
     private static OwnNode checked(OwnNode node, List<String> nodes) throws SetupRefusal {

@@ -3,7 +3,6 @@ package org.pgwatchdog.daemon.setup;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /// The options of the command.
 ///
@@ -13,7 +12,7 @@ import java.util.OptionalInt;
 /// @param vip the virtual IP; empty if pgpool.conf names it, or there is none
 /// @param key the cluster's key; empty if pgpool.conf has it, or there is none
 /// @param generatesKey whether to generate a key if this host has none, and to print the key
-/// @param nodeId this node's number; if empty, it is determined
+/// @param nodeId this node's host or number; if empty, it is determined
 /// @param editsPool whether to change pgpool's own files too
 /// @param replication what concerns `manage_replication`
 /// @param joins whether this host joins a running cluster, whose primary has yet to be found
@@ -28,7 +27,7 @@ public record SetupRequest(
         Optional<String> vip,
         Optional<String> key,
         boolean generatesKey,
-        OptionalInt nodeId,
+        Optional<String> nodeId,
         boolean editsPool,
         ReplicationRequest replication,
         boolean joins,

@@ -12,7 +12,7 @@ class LongStepOutputTest {
     private static final long GB = 1L << 30;
 
     private final StringWriter text = new StringWriter();
-    private final LongStepOutput output = new LongStepOutput(new PrintWriter(text), 2);
+    private final LongStepOutput output = new LongStepOutput(new PrintWriter(text)::println, 2);
 
     @Test
     void printsALongStepEveryHalfMinuteUntilTheCommandEnds() {

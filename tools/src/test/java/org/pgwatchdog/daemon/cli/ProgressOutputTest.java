@@ -14,7 +14,7 @@ class ProgressOutputTest {
     @Test
     void printsEachTenthAndOtherwiseEveryHalfMinuteWhileTheBackupAdvances() {
         StringWriter text = new StringWriter();
-        try (ProgressOutput output = new ProgressOutput(2, new PrintWriter(text))) {
+        try (ProgressOutput output = new ProgressOutput(2, new PrintWriter(text)::println)) {
             output.show(null, List.of(), Duration.ZERO);
             output.show(copied(0), List.of(), Duration.ofSeconds(1));
             output.show(copied(50), List.of(), Duration.ofSeconds(2));

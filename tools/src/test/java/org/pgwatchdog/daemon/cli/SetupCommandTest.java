@@ -625,6 +625,9 @@ class SetupCommandTest {
         assertThat(execute("--node-id", "2")).isEqualTo(2);
         assertThat(err.toString()).contains("there is no node 2");
 
+        assertThat(execute("--node-id", "192.0.2.8")).isEqualTo(2);
+        assertThat(err.toString()).contains("'192.0.2.8' matches no node", "1 = 192.0.2.7");
+
         assertThat(execute("--node-id", "1", "--nodes", "a,b")).isEqualTo(2);
         assertThat(err.toString())
                 .contains(pool + " already lists the nodes: 192.0.2.6, 192.0.2.7");

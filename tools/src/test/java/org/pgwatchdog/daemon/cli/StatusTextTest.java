@@ -151,7 +151,8 @@ class StatusTextTest {
                         + node(4, "null")
                         + "]";
         assertThat(text("null", "null", "null", nodes))
-                .contains("          NOT reachable from node 2 since 2026-01-31 11:30:00\n")
+                .contains(
+                        "          NOT reachable from node 2 (h:9000) since 2026-01-31 11:30:00\n")
                 .containsOnlyOnce("NOT reachable");
     }
 
@@ -229,7 +230,8 @@ class StatusTextTest {
 
         assertThat(shown.lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(80));
         assertThat(shown)
-                .contains("node 2 does not count toward the quorum: REVOKED-NOT REACHABLE")
+                .containsPattern(
+                        "node 2\\s+\\(pool-2\\S+\\)\\s+does not count toward the quorum: REVOKED-NOT REACHABLE")
                 .contains("pool-2.eu-west-1");
     }
 
@@ -345,11 +347,12 @@ class StatusTextTest {
 
                         ID  NODE        STATE  ROLE  LAST HEARD  KIND
 
-                        ID  BACKEND     STATUS  ROLE     TIMELINE  REPLICATION  LAG    SLOT
-                        0   a:5432      up      standby  3         follows 1    20 kB  s0
-                        1   b:5432      down    standby  -         crashed      -      -
+                        ID  BACKEND     STATUS  ROLE     TIMELINE  REPLICATION    LAG    SLOT
+                        0   a:5432      up      standby  3         follows 1 (b)  20 kB  s0
+                        1   b:5432      down    standby  -         crashed        -      -
                         no primary none may be promoted
-                        backend 1 it does not start
+                        backend 1 (b):
+                                  it does not start
                                   see its log\
                         """);
     }
@@ -369,7 +372,7 @@ class StatusTextTest {
 
         assertThat(text(status, List.of(), false))
                 .containsIgnoringWhitespaces(
-                        "progress  backend 1: rewind running for 3 min, 20 GB of 80 GB (25%), about 9 min left");
+                        "progress  backend 1 (db): rewind running for 3 min, 20 GB of 80 GB (25%), about 9 min left");
     }
 
     @Test
@@ -380,7 +383,7 @@ class StatusTextTest {
                 json("null", "null", "null", "[]")
                         .replace("\"backends\":[]", "backends:[" + backend + "]");
 
-        assertThat(text(status)).endsWith("\nbackend 100 gone");
+        assertThat(text(status)).endsWith("\nbackend 100 (db):\n          gone");
     }
 
     @Test
@@ -430,10 +433,11 @@ class StatusTextTest {
         assertThat(withFailover("standby", trouble, failover))
                 .endsWith(
                         """
-                        backend 0 replay is paused
+                        backend 0 (db):
+                                  replay is paused
                                   resume it
                         Failover: NOT POSSIBLE: no standby?[2J replays.
-                        warning   backend 0: a setting has changed
+                        warning   backend 0 (db): a setting has changed
                                   restart it\
                         """);
     }
@@ -468,7 +472,7 @@ class StatusTextTest {
         assertThat(StatusText.of(status, answers, List.of(), false, ZoneOffset.UTC))
                 .containsPattern("\n0 .* up, but NO ANSWER +primary\n1 .* up, but NO ANSWER ")
                 .contains(
-                        "backend 0 the host name [no:address] could not be resolved on this host\n")
+                        "backend 0:\n          the host name [no:address] could not be resolved on this host\n")
                 .doesNotContain("backend 1");
     }
 

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -119,7 +118,7 @@ class InheritedParametersTest {
                 vip,
                 Optional.empty(),
                 false,
-                OptionalInt.empty(),
+                Optional.empty(),
                 true,
                 new ReplicationRequest(true, true, false, Optional.empty(), false, false, true),
                 true,
