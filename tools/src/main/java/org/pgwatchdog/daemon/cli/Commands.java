@@ -7,11 +7,13 @@ import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.pgwatchdog.daemon.control.ControlClient;
 import org.pgwatchdog.daemon.logging.LogSetup;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Spec;
 
 /// The command line. Exit codes: 0 done, 1 failed, 2 bad usage or configuration, 3 daemon not reachable. The single AWS
@@ -21,15 +23,15 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         versionProvider = VersionText.class,
         description =
-                "Keeps Pgpool-II highly available. It replaces the built-in watchdog, one node at"
-                        + " a time.",
+                "Keeps PostgreSQL and Pgpool-II highly available: it manages replication, failover and the virtual IP.",
+        commandListHeading = "",
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
             "  pgwatchdog demo               # watch a takeover on this machine",
             "  pgwatchdog setup --dry-run    # preview the setup of this host",
             "  pgwatchdog doctor             # find problems that would prevent a failover",
-            "  pgwatchdog status             # show the leader and the virtual IP",
+            "  pgwatchdog status             # show the primary, the standbys and the leader",
             "",
             "pgwatchdog COMMAND --help shows the options of a command, with examples.",
             "",
@@ -48,38 +50,55 @@ public final class Commands implements Runnable {
     static final int UNREACHABLE = 3;
 
     /// In the order of the help text.
-    private static final List<Class<?>> SUBCOMMANDS =
+    static final List<HelpSection> SECTIONS =
             List.of(
-                    SetupCommand.class,
-                    RunHelp.class,
-                    StatusCommand.class,
-                    SwitchoverCommand.class,
-                    StopCommand.class,
-                    ReloadCommand.class,
-                    ChangeKeyCommand.class,
-                    PauseCommand.class,
-                    ResumeCommand.class,
-                    MaintenanceCommand.class,
-                    DatabaseCommand.class,
-                    RecoveryCommand.class,
-                    EventsCommand.class,
-                    ExplainCommand.class,
-                    DumpCommand.class,
-                    NotifyHelp.class,
-                    CheckConfigCommand.class,
-                    ConvertConfigCommand.class,
-                    DoctorCommand.class,
-                    VipCommand.class,
-                    AddressCommand.class,
-                    RouteCommand.class,
-                    EipCommand.class,
-                    DnsCommand.class,
-                    AzCommand.class,
-                    IamPolicyCommand.class,
-                    DemoCommand.class,
-                    SimulateCommand.class,
-                    HelpCommand.class,
-                    GenerateCommand.class);
+                    new HelpSection(
+                            "Set up a host",
+                            SetupCommand.class,
+                            CheckConfigCommand.class,
+                            ConvertConfigCommand.class),
+                    new HelpSection(
+                            "Monitor and diagnose",
+                            StatusCommand.class,
+                            DoctorCommand.class,
+                            EventsCommand.class,
+                            ExplainCommand.class,
+                            DumpCommand.class),
+                    new HelpSection(
+                            "Manage PostgreSQL", DatabaseCommand.class, MaintenanceCommand.class),
+                    new HelpSection(
+                            "Manage the leader and the virtual IP",
+                            SwitchoverCommand.class,
+                            PauseCommand.class,
+                            ResumeCommand.class,
+                            VipCommand.class,
+                            AddressCommand.class),
+                    new HelpSection(
+                            "Control the daemon",
+                            RunHelp.class,
+                            ReloadCommand.class,
+                            StopCommand.class,
+                            ChangeKeyCommand.class),
+                    new HelpSection(
+                            "Call from the scripts of Pgpool-II",
+                            NotifyHelp.class,
+                            RecoveryCommand.class),
+                    new HelpSection(
+                            "Work with AWS",
+                            IamPolicyCommand.class,
+                            RouteCommand.class,
+                            EipCommand.class,
+                            DnsCommand.class,
+                            AzCommand.class),
+                    new HelpSection(
+                            "Learn about pgwatchdog",
+                            DemoCommand.class,
+                            SimulateCommand.class,
+                            HelpCommand.class,
+                            GenerateCommand.class));
+
+    private static final List<Class<?>> SUBCOMMANDS =
+            SECTIONS.stream().flatMap(section -> section.commands().stream()).toList();
 
     @Spec private @org.jspecify.annotations.Nullable CommandSpec spec;
 
@@ -110,6 +129,13 @@ public final class Commands implements Runnable {
     private static CommandLine commandLineWith(List<Class<?>> subcommands) {
         var program = new CommandLine(new Commands());
         subcommands.forEach(program::addSubcommand);
+        program.getHelpSectionMap()
+                .put(
+                        UsageMessageSpec.SECTION_KEY_COMMAND_LIST,
+                        help ->
+                                SECTIONS.stream()
+                                        .map(section -> section.render(help))
+                                        .collect(Collectors.joining()));
         return withVersion(program)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setUsageHelpAutoWidth(true)

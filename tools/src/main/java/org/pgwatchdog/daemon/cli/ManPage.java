@@ -2,6 +2,7 @@ package org.pgwatchdog.daemon.cli;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -18,16 +19,11 @@ final class ManPage {
     static String of(CommandLine program, String version) {
         ManPage page = new ManPage();
         CommandSpec spec = program.getCommandSpec();
-        page.macro(
-                ".TH "
-                        + spec.name().toUpperCase(java.util.Locale.ROOT)
-                        + " 1 \"\" \""
-                        + version
-                        + "\"");
+        page.macro(".TH " + spec.name().toUpperCase(Locale.ROOT) + " 1 \"\" \"" + version + "\"");
         // No hyphenation, so that names of parameters and files are not broken.
         page.macro(".nh\n.ad l");
         page.section("NAME");
-        page.text(spec.name() + " - " + "watchdog of Pgpool-II: virtual IP and failover");
+        page.text(spec.name() + " - high availability for PostgreSQL and Pgpool-II");
         page.section("SYNOPSIS");
         page.macro(".B " + escaped(spec.name()) + "\n.I COMMAND\n[\\fIOPTION\\fR ...]");
         page.section("DESCRIPTION");
@@ -37,9 +33,9 @@ final class ManPage {
                         + " /etc/pgwatchdog/pgwatchdog.conf, which overrides it. The commands"
                         + " route, eip, dns and az read these files only for a read-only action,"
                         + " and only if a required option is missing.");
-        page.section("COMMANDS");
-        for (CommandLine command : visible(program)) {
-            page.command(command);
+        for (HelpSection section : Commands.SECTIONS) {
+            page.section("COMMANDS: " + escaped(section.title().toUpperCase(Locale.ROOT)));
+            section.in(program).forEach(page::command);
         }
         page.end();
         return page.page.toString();

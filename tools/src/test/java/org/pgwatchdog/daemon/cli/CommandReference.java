@@ -63,9 +63,16 @@ public final class CommandReference {
                         .map(CommandLine::getCommandSpec)
                         .filter(one -> !one.usageMessage().hidden())
                         .toList();
-        page.table(
-                List.of("Command", "Purpose"),
-                subcommands.stream().map(CommandReference::summary).toList());
+        if (command.parent() == null) {
+            for (HelpSection section : Commands.SECTIONS) {
+                page.paragraph(section.title() + ":");
+                summaries(
+                        section.in(command.commandLine()).stream()
+                                .map(CommandLine::getCommandSpec));
+            }
+        } else {
+            summaries(subcommands.stream());
+        }
         page.table(
                 COLUMNS, arguments(command).stream().filter(row -> !common.contains(row)).toList());
         String footer = formatted("\n", command.usageMessage().footer());
@@ -74,6 +81,10 @@ public final class CommandReference {
             page.code(footer);
         }
         subcommands.forEach(one -> command(one, command.parent() == null ? level : level + 1));
+    }
+
+    private void summaries(Stream<CommandSpec> commands) {
+        page.table(List.of("Command", "Purpose"), commands.map(CommandReference::summary).toList());
     }
 
     private static List<String> summary(CommandSpec command) {

@@ -39,6 +39,16 @@ class CommandsTest {
     }
 
     @Test
+    void helpGroupsTheCommandsByTask() {
+        assertThat(execute("--help")).isZero();
+        assertThat(out.toString())
+                .contains("Keeps PostgreSQL", "\n\nManage PostgreSQL:\n  database        Manages")
+                .doesNotContain("  generate ");
+        new HelpCommand.Names()
+                .forEach(name -> assertThat(out.toString()).containsOnlyOnce("\n  " + name + "  "));
+    }
+
+    @Test
     void aCommandIsParsedWithoutTheOthersAndHasTheSameHelp() {
         Commands.commandLine()
                 .getSubcommands()
@@ -104,6 +114,7 @@ class CommandsTest {
         assertThat(out.toString())
                 .startsWith(".TH PGWATCHDOG 1")
                 .contains(
+                        ".SH \"COMMANDS: MANAGE POSTGRESQL\"\n.SS \"database\"",
                         ".SS \"switchover\"",
                         ".SS \"eip associate\"",
                         ".SS \"help COMMAND",
