@@ -148,7 +148,7 @@ function addressCard(s) {
   if (direct) {
     lines.push(el("p", "quiet", "Directly to the primary"), el("strong", "", word(direct.address)),
       el("p", direct.holder === null ? "bad" : "", direct.holder === null ? "not assigned to any node" : `assigned to node ${direct.holder}`));
-    if (direct.outage) lines.push(el("p", "bad", `NOT SERVED: ${word(direct.outage)}`));
+    if (direct.outage) lines.push(el("p", "bad", "NOT SERVED: ", word(direct.outage)));
   }
   $("address").replaceChildren(...lines);
 }
