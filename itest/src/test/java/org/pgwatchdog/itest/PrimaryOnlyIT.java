@@ -189,7 +189,7 @@ class PrimaryOnlyIT {
         if (cluster.network().holders().contains(1)) {
             cluster.type(1, "pgwatchdog switchover --to 0");
         }
-        cluster.awaitStatus(status -> status.contains("pgwatchdog switchover --to 1"));
+        cluster.awaitStatus(status -> status.contains("pgwatchdog switchover --to pg2"));
         int successor = cluster.network().holders().contains(2) ? 0 : 2;
 
         cluster.type(1, "pgwatchdog database switchover --to " + successor);

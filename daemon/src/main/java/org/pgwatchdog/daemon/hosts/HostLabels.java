@@ -18,7 +18,7 @@ public final class HostLabels {
             "(?<!\\w)'.*?'(?![\\w'])|\"[^\"\\n]*\"|/[\\w.-]+ \\w+ \\d|printed: .*|(?:ERROR|FATAL|DETAIL): [^;\\n]*";
 
     private static final String COMMAND =
-            "(?<command>pgwatchdog (?:database (?:copy|follow|(?:promote|switchover)(?: --force)? --to)|notify \\w+ --node) )(?<argument>\\d{1,3})";
+            "(?<command>pgwatchdog (?:database (?:copy|follow|(?:promote|switchover)(?: --force)? --to)|(?<leader>switchover) --to|notify \\w+ --node) )(?<argument>\\d{1,3})";
 
     private static final String MENTION =
             "(?<mention>(?<![^\\s(])(?<noun>[Nn]ode|[Bb]ackend)(?: \\d{1,3}|s \\[\\d{1,3}(?:, \\d{1,3}){0,127}]|s \\d{1,3}(?:(?:, | and )\\d{1,3}){0,127}))";
@@ -57,9 +57,9 @@ public final class HostLabels {
 
     private Optional<String> replacement(MatchResult part) {
         if (part.group("command") != null) {
-            return hosts.get()
-                    .backends()
-                    .name(Integer.parseInt(part.group("argument")))
+            HostList list =
+                    part.group("leader") == null ? hosts.get().backends() : hosts.get().nodes();
+            return list.name(Integer.parseInt(part.group("argument")))
                     .filter(UNSAFE_IN_COMMAND.asMatchPredicate().negate())
                     .map(name -> part.group("command") + name);
         }

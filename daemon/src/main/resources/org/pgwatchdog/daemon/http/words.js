@@ -19,7 +19,7 @@ function hostOf(list, id) {
 }
 
 const VERBATIM = /(?<!\w)'.*?'(?![\w'])|"[^"\n]*"|\/[\w.-]+ \w+ \d|printed: .*|(?:ERROR|FATAL|DETAIL): [^;\n]*/.source;
-const COMMAND = /(pgwatchdog (?:database (?:copy|follow|(?:promote|switchover)(?: --force)? --to)|notify \w+ --node) )(\d+)/.source;
+const COMMAND = /(pgwatchdog (?:database (?:copy|follow|(?:promote|switchover)(?: --force)? --to)|switchover --to|notify \w+ --node) )(\d+)/.source;
 const MENTION = /((?<![^\s(])(?:[Nn]ode|[Bb]ackend)(?: \d+|s \[\d+(?:, \d+)*]|s \d+(?:(?:, | and )\d+)*))/.source;
 const END = /(?![\w/-]|[.:]\w)/.source;
 const PART = new RegExp(`${VERBATIM}|${COMMAND}${END}|${MENTION}${END}( \\()?`, "g");
@@ -29,7 +29,7 @@ function withHosts(text) {
   const labeled = new Set();
   return text.replace(PART, (part, command, argument, mention, remark, at) => {
     if (command) {
-      const name = hostOf(hosts.backends, argument);
+      const name = hostOf(command.startsWith("pgwatchdog switchover") ? hosts.nodes : hosts.backends, argument);
       return name && !/^(localhost|127\.|::1|\[)/i.test(name) ? command + name : part;
     }
     if (!mention || labeled.has(mention.toLowerCase())) return part;

@@ -32,6 +32,7 @@ class HostLabelsTest {
                     it's 'a' on node 0, but 'b' | it's 'a' on node 0 (pool1), but 'b'
                     run: pgwatchdog database copy 3 --discard | run: pgwatchdog database copy twin:5433 --discard
                     pgwatchdog database promote --force --to 1 | pgwatchdog database promote --force --to pg2
+                    pgwatchdog switchover --to 1 | pgwatchdog switchover --to pool2
                     FATAL: node 1 is $1; pgwatchdog database follow 0 | FATAL: node 1 is $1; pgwatchdog database follow pg1
                     """)
     void hostsAreAddedOnce(String message, String expected) {
