@@ -126,8 +126,10 @@ final class BridgeParts {
                                 .map(one -> new Endpoint(one.host(), one.port()))
                                 .toList(),
                         new KernelReset());
-        return pcp().<PoolAccess>map(client ->
+        return pcp().map(client ->
                         new PcpPool(client, traces, sessions, entrance(), streaming).holding(hold))
+                .<PoolAccess>map(
+                        pool -> all.replication().managed() ? pool.withLimitedStartup() : pool)
                 .orElseGet(NoPool::new);
     }
 

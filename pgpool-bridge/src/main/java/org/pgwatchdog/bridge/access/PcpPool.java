@@ -32,6 +32,7 @@ public final class PcpPool implements PoolAccess {
     private final PoolSessions sessions;
     private final Optional<PoolEntrance> entrance;
     private final boolean statisticsNamePrimary;
+    private Optional<StartupSearch> startup = Optional.empty();
     private ClientHold hold = ClientHold.none();
     private volatile PcpNode.Layout layout = PcpNode.Layout.V4_3;
     private volatile String seen = "";
@@ -77,8 +78,22 @@ public final class PcpPool implements PoolAccess {
         return this;
     }
 
+    /// Keeps a starting pool from waiting for hosts that do not answer. Call it before the first use.
+    public PcpPool withLimitedStartup() {
+        startup = Optional.of(new StartupSearch(sessions));
+        return this;
+    }
+
     @Override
     public Look look() {
+        Look look = query();
+        if (look instanceof Look.Failed) {
+            startup.ifPresent(StartupSearch::check);
+        }
+        return look;
+    }
+
+    private Look query() {
         String incarnation = traces.incarnation().orElse("");
         if (!seen.equals(incarnation)) {
             client.forgetLayout();

@@ -58,13 +58,23 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
         }
         for (int id : ids) {
             if (isRemote(id) && !all.isEmpty()) {
-                boolean _ = stopWaiting(backends.get(id), all, ofWorker);
+                boolean _ = stopWaiting(backends.get(id), all, ofWorker, "is detached");
             }
         }
     }
 
+    /// Aborts those of these sockets that are still connecting to a backend. Blocks for a moment.
+    void abortAtStart(Set<Long> sockets) {
+        for (int id = 0; id < backends.size(); id++) {
+            if (isRemote(id) && !backends.get(id).host().isEmpty()) {
+                boolean _ = stopWaiting(backends.get(id), sockets, Set.of(), "delays its start");
+            }
+        }
+    }
+
+    /// @param why completes the log message
     /// @return whether there was anything to end
-    private boolean stopWaiting(Endpoint backend, Set<Long> all, Set<Long> ofWorker) {
+    private boolean stopWaiting(Endpoint backend, Set<Long> all, Set<Long> ofWorker, String why) {
         try {
             int count = 0;
             for (InetAddress address : HostNames.resolve(backend.host(), RESOLVE_MAX)) {
@@ -73,9 +83,9 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
             }
             if (count > 0) {
                 LOG.info(
-                        "Pgpool-II was still waiting for {}, which is detached:"
-                                + " connections reset: {}",
+                        "Pgpool-II was still waiting for {}, which {}: connections reset: {}",
                         backend,
+                        why,
                         count);
             }
             return count > 0;
@@ -98,7 +108,7 @@ public record PoolSessions(PoolTraces traces, List<Endpoint> backends, Reset res
     /// meanwhile, for which pgpool would wait in steps of a second. Blocks for a moment.
     void freeWorker(int id) {
         Set<Long> sockets = isRemote(id) ? socketsOf(workers()) : Set.of();
-        if (!sockets.isEmpty() && stopWaiting(backends.get(id), sockets, Set.of())) {
+        if (!sockets.isEmpty() && stopWaiting(backends.get(id), sockets, Set.of(), "is detached")) {
             LockSupport.parkNanos(WORKER_ROUND.toNanos());
         }
     }

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -85,6 +88,40 @@ class PoolSessionsTest {
             } finally {
                 idle.destroyForcibly();
                 busy.destroyForcibly();
+            }
+        }
+    }
+
+    @Test
+    void aStartingPoolLosesOnlyItsPendingAttempts() throws Exception {
+        try (ServerSocket backend = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            Process main = connected("pgpool", backend.getLocalPort());
+            Set<Long> aborted = new TreeSet<>();
+            var kernel =
+                    new PoolSessions.Reset() {
+                        @Override
+                        public int reset(InetSocketAddress remote, Set<Long> sockets) {
+                            assertThat(sockets).as("established connections").isEmpty();
+                            return 0;
+                        }
+
+                        @Override
+                        public int abortConnecting(InetSocketAddress remote, Set<Long> sockets) {
+                            aborted.addAll(sockets);
+                            return 1;
+                        }
+                    };
+            try (Socket _ = backend.accept()) {
+                var search =
+                        new StartupSearch(
+                                new PoolSessions(
+                                        traces(main),
+                                        List.of(new Endpoint("127.0.0.1", backend.getLocalPort())),
+                                        kernel));
+                search.check();
+                assertThat(aborted).isEqualTo(new PoolProcess(main.pid()).sockets());
+            } finally {
+                main.destroyForcibly();
             }
         }
     }
