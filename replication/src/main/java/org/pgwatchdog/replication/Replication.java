@@ -47,6 +47,9 @@ public final class Replication implements AutoCloseable {
     /// The same with `replication_synchronous`, where fencing resumes no primary. A failover may be about to begin.
     private static final Duration VACANCY_WITH_RECORD = Duration.ofSeconds(3);
 
+    /// How long the watch waits for a server whose node is missing.
+    private static final Duration MISSING_HOST_GRACE = Duration.ofMillis(100);
+
     /// How long a status waits for new reports, and the age from which it asks for them.
     private static final Duration STATUS = Duration.ofMillis(500);
 
@@ -377,7 +380,7 @@ public final class Replication implements AutoCloseable {
             states = List.of();
             filling = null;
             pause = view.inTouch() ? WATCH : WATCH_CLOSELY;
-        } else if (hasSettled()) {
+        } else if (hasSettled(view)) {
             fillVacancy(view);
         } else {
             pause = WATCH_CLOSELY;
@@ -448,22 +451,28 @@ public final class Replication implements AutoCloseable {
                 && (!view.paused() || promotesByRecord() || cluster.isInMaintenance());
     }
 
-    private boolean hasSettled() {
-        Collection<Report> reports = databases.lookAtAll().values();
+    /// Whether a cluster with a record has lost the host of this backend.
+    private boolean isMissing(int backend) {
+        return databases.records().local().isInUse() && !cluster.isHostAlive(backend);
+    }
+
+    private boolean hasSettled(ClusterView view) {
+        Collection<Report> reports =
+                databases.lookAtAll(this::isMissing, MISSING_HOST_GRACE).values();
         List<Report.State> now = reports.stream().map(Report::state).toList();
         if (!now.equals(states)) {
             states = now;
             statesSince = System.nanoTime();
         }
         // The wait is for a server that is still starting, or for a failover that is about to
-        // begin. Neither can be
-        // expected from a host that is missing.
+        // begin. Neither can be expected from a missing host. Without a primary, its backend is
+        // about to be detached, and a promotion that began earlier would wait for its report.
         boolean hostIsMissing =
-                databases.records().local().isInUse()
-                        && reports.stream()
-                                .anyMatch(one ->
-                                        one.is(Report.State.UNKNOWN)
-                                                && !cluster.isHostAlive(one.backend()));
+                reports.stream()
+                        .filter(one -> one.is(Report.State.UNKNOWN))
+                        .map(Report::backend)
+                        .anyMatch(id ->
+                                isMissing(id) && (view.primary() >= 0 || !view.isAttached(id)));
         // After a restart of all hosts there is nothing to wait for once every server is up.
         boolean allHaveBooted =
                 promotesByRecord()
@@ -480,7 +489,12 @@ public final class Replication implements AutoCloseable {
         String before = vacancy;
         Failover failover =
                 filling == null ? failover(lost, formerPrimary(view), false, true) : filling;
-        Reply reply = run(failover, lost, WATCH);
+        boolean hurries =
+                filling == null
+                        && lost < 0
+                        && plan.backends().stream()
+                                .allMatch(id -> view.isAttached(id) || isMissing(id));
+        Reply reply = run(hurries ? failover.inAHurry() : failover, lost, WATCH);
         filling = reply.succeeded() ? null : failover;
         pause = failover.onlyNeedsTime() ? WATCH_CLOSELY : pause;
         if (reply.succeeded() || !vacancy.equals(before)) {

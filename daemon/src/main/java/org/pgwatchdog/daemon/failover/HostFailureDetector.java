@@ -52,6 +52,9 @@ public final class HostFailureDetector implements AutoCloseable {
     /// The time for the host of a leader that has just been replaced for its silence.
     private static final Duration ANSWER_SOON = Duration.ofMillis(300);
 
+    /// How many rounds after the start use the short pause while a host is missing and there is no leader.
+    private static final int STARTUP_LOOKS = 100;
+
     /// How long that is "just".
     private static final Duration JUST = Duration.ofSeconds(2);
 
@@ -155,7 +158,9 @@ public final class HostFailureDetector implements AutoCloseable {
         Duration pause = PERIOD;
         for (NodeSnapshot node : now.nodes()) {
             Duration left = silence(now).minus(node.lastHeard().orElse(Duration.ZERO));
-            if (isJustDeposed(node) && !hasMajority(now)) {
+            boolean awaitsLeader =
+                    isJustDeposed(node) || (isNeverSeen(node) && looks < STARTUP_LOOKS);
+            if (awaitsLeader && !hasMajority(now)) {
                 return PERIOD_SHORT;
             }
             if (node.id().equals(now.local()) || !node.reachable()) {
@@ -314,14 +319,16 @@ public final class HostFailureDetector implements AutoCloseable {
                         .noneMatch(HostFailureDetector::isAnswer);
     }
 
-    /// With a cluster record, a host that has not returned from a power failure counts too, because the others can go on without it.
+    /// With a cluster record, a host that has not returned from a power failure counts as gone, because the others can go on without it.
+    private boolean isNeverSeen(NodeSnapshot node) {
+        return node.state() == WatchdogState.DEAD
+                && settings.cluster().failover().promotesByRecord();
+    }
+
     private boolean isGone(NodeSnapshot node) {
-        boolean neverSeen =
-                node.state() == WatchdogState.DEAD
-                        && settings.cluster().failover().promotesByRecord();
         return (node.state() == WatchdogState.LOST
                         || node.state() == WatchdogState.SHUTDOWN
-                        || neverSeen)
+                        || isNeverSeen(node))
                 && !node.reachable()
                 && (node.inState().compareTo(FRESH) < 0 || looks % SELDOM == 0);
     }

@@ -14,6 +14,9 @@ final class ChangeSources {
     private static final int ORDERED = FailoverRequest.CONFIRMED;
     private static final int SWITCHOVER = ORDERED | FailoverRequest.SWITCHOVER;
 
+    private static final String SILENT =
+            "its host is not responding, neither its watchdog nor PostgreSQL answers";
+
     private final EngineState state;
     private final DesiredChanges desiredChanges;
     private final WaitingCallers callers;
@@ -126,11 +129,17 @@ final class ChangeSources {
     ///
     /// A silent primary is voted on at once if it cannot accept writes any more. Otherwise it is left to the health check,
     /// because replacing it cannot be undone.
+    ///
+    /// While a cluster with a record has no primary, as after a power failure, any silent host is voted on at once. The promotion
+    /// waits for its detachment, and the record decides whether the other servers have all commits.
     void hostSilent(int backend) {
         if (state.settings().fenced() && backend == state.backends().primary()) {
-            primaryDied(
-                    backend,
-                    "its host is not responding, neither its watchdog nor PostgreSQL answers");
+            primaryDied(backend, SILENT);
+            return;
+        }
+        if (delaysPromotion(backend)) {
+            desiredChanges.want(
+                    detachment(backend, 0), SILENT, DesiredChange.Origin.HEALTH, state.now());
             return;
         }
         MonotonicTime since = silentSince.get(backend);
@@ -157,6 +166,14 @@ final class ChangeSources {
                             + " is quarantined on this node: its host is not responding, neither"
                             + " its watchdog nor PostgreSQL answers");
         }
+    }
+
+    private boolean delaysPromotion(int backend) {
+        return state.settings().fenced()
+                && state.doesRecordApply()
+                && state.backends().primary() < 0
+                && state.backends().wantsAttached(backend)
+                && state.hindrance(detachment(backend, 0)).isEmpty();
     }
 
     /// Requests the failover of a primary that cannot accept writes any more, without waiting for the health check.

@@ -93,6 +93,18 @@ final class QuarantineTest {
     }
 
     @Test
+    void silentHostIsVotedOnAtOnceAfterAPowerFailureIfThereIsAClusterRecord() {
+        EngineRun fenced = EngineRun.fenced(Backends.streaming("..."));
+        fenced.follows("uuu", -1);
+        fenced.send(new BridgeEvent.HostSilent(0));
+        assertThat(fenced.wanted()).isEmpty();
+
+        fenced.send(new BridgeEvent.RecordApplies(true));
+        fenced.send(new BridgeEvent.HostSilent(0));
+        assertThat(fenced.wanted()).containsExactly(detach(0, 0));
+    }
+
+    @Test
     void silentPrimaryIsLeftToTheHealthCheck() {
         run.follows("uuu", 0);
         run.seen("aaa", 0);

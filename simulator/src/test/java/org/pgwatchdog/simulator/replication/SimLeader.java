@@ -117,6 +117,8 @@ final class SimLeader {
             lookAtAll(
                     world,
                     daemon,
+                    this::isMissing,
+                    100,
                     reports -> {
                         List<State> now = reports.values().stream().map(Report::state).toList();
                         if (!now.equals(states)) {
@@ -124,9 +126,7 @@ final class SimLeader {
                             statesSince = world.now();
                         }
                         if (!replacing && hasSettled(reports)) {
-                            filling =
-                                    filling.or(() ->
-                                            Optional.of(failover(lost, formerPrimary(), true)));
+                            filling = filling.or(() -> Optional.of(failoverForVacancy()));
                             replace(filling.orElseThrow(), lost, 2000, again);
                         } else {
                             daemon.after(250, this::watch);
@@ -154,12 +154,25 @@ final class SimLeader {
         return named >= 0 || lost >= 0 ? named : daemon.host.copy.record().primary();
     }
 
+    private SimFailover failoverForVacancy() {
+        SimFailover failover = failover(lost, formerPrimary(), true);
+        boolean hurries =
+                lost < 0
+                        && world.plan.names().keySet().stream()
+                                .allMatch(id -> daemon.host.view().isAttached(id) || isMissing(id));
+        return hurries ? failover.inAHurry() : failover;
+    }
+
+    private boolean isMissing(int backend) {
+        return daemon.host.copy.record().isInUse() && !world.cluster.isHostAlive(daemon, backend);
+    }
+
     private boolean isHostMissing(SortedMap<Integer, Report> reports) {
-        return daemon.host.copy.record().isInUse()
-                && reports.values().stream()
-                        .anyMatch(one ->
-                                one.is(State.UNKNOWN)
-                                        && !world.cluster.isHostAlive(daemon, one.backend()));
+        ClusterView view = daemon.host.view();
+        return reports.values().stream()
+                .filter(one -> one.is(State.UNKNOWN))
+                .map(Report::backend)
+                .anyMatch(id -> isMissing(id) && (view.primary() >= 0 || !view.isAttached(id)));
     }
 
     private void askIfVacant(Consumer<Boolean> then) {

@@ -51,17 +51,24 @@ final class LoadingState extends LocalState.Timed {
                 : rules.startOver();
     }
 
-    /// Shortens the wait if a majority is there, all active nodes run pgwatchdog, and no watchdog runs on the other
-    /// hosts. These get a moment to start, too.
+    /// Shortens the wait if a majority is there, all active nodes run pgwatchdog, and the others are missing. These get a
+    /// moment to start, too.
     private void waitNoLongerThanNeeded() {
         long here = cluster.remotes().stream().filter(RemoteNode::isActive).count();
         boolean othersAreDown =
                 cluster.remotes().stream()
                         .allMatch(
-                                node -> node.isActive() ? node.runsPgwatchdog() : node.isRefused());
+                                node -> node.isActive() ? node.runsPgwatchdog() : isMissing(node));
         if (othersAreDown && here + 1 >= cluster.votesRequired()) {
             deadline = deadline.earlierOf(cluster.now().plus(LATECOMER_PATIENCE));
         }
+    }
+
+    /// A silent host could run a built-in watchdog that leads without a lease. A cluster with a record is meant to continue without
+    /// such a host after a power failure, and the stored promises protect the lease of its last leader.
+    private boolean isMissing(RemoteNode node) {
+        return node.isRefused()
+                || (cluster.lease().isOn() && cluster.config().failover().promotesByRecord());
     }
 
     /// Whether every configured node is active, so that there is nothing left to wait for.
