@@ -316,6 +316,9 @@ final class PoolReconciler {
             primaryOnly.tick(view().filter(_ -> possible && change == null));
         }
         leaveStatus();
+        if (view != null && change == null && awaitsFirstStatus()) {
+            firstNotResting(primaryOnly.changesAtStart(view)).ifPresent(this::begin);
+        }
         if (view == null || !possible || change != null || searching) {
             promoteAt = MonotonicTime.NEVER;
             return;
@@ -329,6 +332,13 @@ final class PoolReconciler {
         } else if (resting.isEmpty()) {
             complaints.clear();
         }
+    }
+
+    private boolean awaitsFirstStatus() {
+        return state.isPrimaryOnly()
+                && state.settings().canApply()
+                && reachable
+                && state.backends().statuses().isEmpty();
     }
 
     /// Ends a state in which pgpool answers every client with "unable to read message kind".

@@ -155,6 +155,15 @@ final class PrimaryOnlyPlan {
         return needed;
     }
 
+    /// The changes that need not wait for the cluster's status. A Pgpool-II that has just started without finding a primary gives up the
+    /// backend of its status file. Its pause after that change then overlaps with the election, and does not delay the next attachment.
+    List<PoolChange> changesAtStart(PoolView view) {
+        long attached = IntStream.range(0, view.backends().size()).filter(view::isAttached).count();
+        return attached == 1 && view.tellsPrimary() && view.primary() < 0 && !view.hadChanges()
+                ? List.of(new PoolChange.Detach(view.firstAttached()))
+                : List.of();
+    }
+
     /// While the cluster has no primary, Pgpool-II keeps its current primary, unless the cluster has detached or is replacing it.
     private boolean isKept(PoolView view, int id) {
         return primary == NONE

@@ -163,6 +163,25 @@ final class PrimaryOnlyPlanTest {
     }
 
     @Test
+    void poolThatStartedWithoutAPrimaryIsEmptiedBeforeTheElection() {
+        run.seen("add", -1);
+        assertThat(run.changes()).containsExactly(new PoolChange.Detach(0));
+        run.poolAnswers(true);
+        run.follows("uuu", 0);
+        run.seen("ddd", -1);
+        run.surveyed("p??");
+
+        assertThat(run.changes()).endsWith(new PoolChange.Attach(0));
+        assertThat(run.wanted()).isEmpty();
+    }
+
+    @Test
+    void poolWithAPrimaryIsLeftAloneBeforeTheElection() {
+        run.seen("add", 0);
+        assertThat(run.changes()).isEmpty();
+    }
+
+    @Test
     void stoppedPoolIsLeftAStatusWithOnlyThePrimary() {
         run.follows("uuu", 1);
 
