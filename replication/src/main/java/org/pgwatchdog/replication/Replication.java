@@ -76,7 +76,7 @@ public final class Replication implements AutoCloseable {
     private volatile int switchedTo = -1;
 
     private final Map<Integer, CompletableFuture<Reply>> looks = new ConcurrentHashMap<>();
-    private Duration pause = WATCH;
+    private volatile Duration pause = WATCH;
     private final PeriodicWatch watch =
             new PeriodicWatch("primary-vacancy", this::watch, () -> pause);
 
@@ -162,7 +162,7 @@ public final class Replication implements AutoCloseable {
     /// The cluster has decided something about the backends.
     public void changed() {
         databases.hurry();
-        if (!vacancy.isEmpty()) {
+        if (!vacancy.isEmpty() || pause.equals(WATCH_CLOSELY)) {
             watch.lookNow();
         }
     }
