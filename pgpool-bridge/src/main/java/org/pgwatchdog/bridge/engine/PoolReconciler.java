@@ -239,6 +239,14 @@ final class PoolReconciler {
         PoolChange current = change;
         if (current != null && accepted && OwnChanges.shows(current, view)) {
             complaints.remove(inWords(current));
+            if (state.isPrimaryOnly()
+                    && view.primary() < 0
+                    && current instanceof PoolChange.Attach(int id)) {
+                // The pool is still asking for the role. A promotion would end the first sessions.
+                resting.put(
+                        inWords(new PoolChange.Promote(id)),
+                        state.now().plus(EngineLimits.CHANGE_RETRY));
+            }
             endChange();
         }
     }

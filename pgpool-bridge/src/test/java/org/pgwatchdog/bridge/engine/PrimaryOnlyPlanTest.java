@@ -176,6 +176,20 @@ final class PrimaryOnlyPlanTest {
     }
 
     @Test
+    void poolGetsTimeToRecognizeThePrimaryThatItHasAttached() {
+        run.follows("uuu", 0);
+        run.seen("ddd", -1);
+        run.surveyed("p??");
+        run.poolAnswers(true);
+        run.seen("add", -1);
+        run.surveyed("p??");
+        assertThat(run.changes()).containsExactly(new PoolChange.Attach(0));
+
+        run.pass(EngineLimits.CHANGE_RETRY);
+        assertThat(run.changes()).endsWith(new PoolChange.Promote(0));
+    }
+
+    @Test
     void poolWithAPrimaryIsLeftAloneBeforeTheElection() {
         run.seen("add", 0);
         assertThat(run.changes()).isEmpty();
