@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.PeriodicWatch;
@@ -85,7 +86,7 @@ public final class Replication implements AutoCloseable {
 
     private volatile Duration crashRecoveryTimeout = CrashFailover.LOSSLESS_PERIOD;
     private volatile String vacancy = "";
-    private List<Report.State> states = List.of();
+    private volatile List<Report.State> states = List.of();
     private long statesSince;
     private boolean rehearsed;
 
@@ -162,7 +163,7 @@ public final class Replication implements AutoCloseable {
     /// The cluster has decided something about the backends.
     public void changed() {
         databases.hurry();
-        if (!vacancy.isEmpty() || pause.equals(WATCH_CLOSELY)) {
+        if (!vacancy.isEmpty() || !states.isEmpty() || pause.equals(WATCH_CLOSELY)) {
             watch.lookNow();
         }
     }
@@ -457,9 +458,14 @@ public final class Replication implements AutoCloseable {
     }
 
     private boolean hasSettled(ClusterView view) {
-        Collection<Report> reports =
-                databases.lookAtAll(this::isMissing, MISSING_HOST_GRACE).values();
-        List<Report.State> now = reports.stream().map(Report::state).toList();
+        IntPredicate doubtful = id -> view.primary() < 0 && isMissing(id);
+        Collection<Report> reports = databases.lookAtAll(doubtful, MISSING_HOST_GRACE).values();
+        // A server that only sometimes answers within the grace must not prolong the wait.
+        List<Report.State> now =
+                reports.stream()
+                        .filter(one -> !doubtful.test(one.backend()))
+                        .map(Report::state)
+                        .toList();
         if (!now.equals(states)) {
             states = now;
             statesSince = System.nanoTime();
@@ -477,7 +483,7 @@ public final class Replication implements AutoCloseable {
         boolean allHaveBooted =
                 promotesByRecord()
                         && databases.lastPrimary().backend() < 0
-                        && now.stream().allMatch(Report.State.STANDBY::equals);
+                        && reports.stream().allMatch(one -> one.is(Report.State.STANDBY));
         Duration patience = promotesByRecord() ? VACANCY_WITH_RECORD : VACANCY;
         return lost >= 0
                 || hostIsMissing

@@ -49,11 +49,8 @@ public final class HostFailureDetector implements AutoCloseable {
     /// Within this time a host that is there has mostly answered.
     private static final Duration ANSWER_USUAL = Duration.ofMillis(50);
 
-    /// The time for the host of a leader that has just been replaced for its silence.
+    /// The time for the host of a leader that has just been replaced for its silence, or for one that has not booted.
     private static final Duration ANSWER_SOON = Duration.ofMillis(300);
-
-    /// How many rounds after the start use the short pause while a host is missing and there is no leader.
-    private static final int STARTUP_LOOKS = 100;
 
     /// How long that is "just".
     private static final Duration JUST = Duration.ofSeconds(2);
@@ -72,7 +69,7 @@ public final class HostFailureDetector implements AutoCloseable {
     private final BiFunction<Backend, Question, Answer> answers;
     private final Listener listener;
     private final TimeoutFactor factor;
-    private int looks;
+    private long looks;
     private volatile boolean everywhere;
     private Duration nextPause = PERIOD;
     private final PeriodicWatch watch =
@@ -158,9 +155,7 @@ public final class HostFailureDetector implements AutoCloseable {
         Duration pause = PERIOD;
         for (NodeSnapshot node : now.nodes()) {
             Duration left = silence(now).minus(node.lastHeard().orElse(Duration.ZERO));
-            boolean awaitsLeader =
-                    isJustDeposed(node) || (isNeverSeen(node) && looks < STARTUP_LOOKS);
-            if (awaitsLeader && !hasMajority(now)) {
+            if ((isJustDeposed(node) && !hasMajority(now)) || delaysStart(node, now)) {
                 return PERIOD_SHORT;
             }
             if (node.id().equals(now.local()) || !node.reachable()) {
@@ -217,7 +212,7 @@ public final class HostFailureDetector implements AutoCloseable {
             gone.stream()
                     .filter(node -> beside.contains(node.id()))
                     .findFirst()
-                    .ifPresent(node -> probes.add(() -> ask(number, backend, node)));
+                    .ifPresent(node -> probes.add(() -> ask(number, backend, node, now)));
             if (all && !backend.host().startsWith("/")) {
                 probes.add(() -> lookNow(number, backend, answerLimit(now, number)));
             }
@@ -226,8 +221,8 @@ public final class HostFailureDetector implements AutoCloseable {
     }
 
     /// After a watchdog's good-bye, a PostgreSQL that refuses may only be restarting.
-    private void ask(int id, Backend backend, NodeSnapshot node) {
-        Answer answer = answers.apply(backend, questionFor(node));
+    private void ask(int id, Backend backend, NodeSnapshot node, ClusterSnapshot now) {
+        Answer answer = answers.apply(backend, questionFor(node, now));
         if (answer == Answer.NOTHING) {
             listener.hostSilent(id);
         } else if (answer == Answer.REFUSAL && node.state() == WatchdogState.LOST) {
@@ -236,8 +231,9 @@ public final class HostFailureDetector implements AutoCloseable {
     }
 
     /// A fenced primary whose watchdog has ended without a good-bye stays suspended, and its kernel goes on taking connections.
-    private Question questionFor(NodeSnapshot node) {
-        if (isJustDeposed(node)) {
+    private Question questionFor(NodeSnapshot node, ClusterSnapshot now) {
+        boolean hadTimeToAnswer = uptimeAtLeast().compareTo(factor.applyTo(ANSWER_MAX)) >= 0;
+        if (isJustDeposed(node) || (delaysStart(node, now) && hadTimeToAnswer)) {
             return Question.PORT_SOON;
         }
         boolean dead =
@@ -323,6 +319,18 @@ public final class HostFailureDetector implements AutoCloseable {
     private boolean isNeverSeen(NodeSnapshot node) {
         return node.state() == WatchdogState.DEAD
                 && settings.cluster().failover().promotesByRecord();
+    }
+
+    /// Whether this node has just started, knows no primary, and has not heard from that node.
+    private boolean delaysStart(NodeSnapshot node, ClusterSnapshot now) {
+        return isNeverSeen(node)
+                && uptimeAtLeast().compareTo(FRESH) < 0
+                && now.backends().filter(known -> known.primaryNodeId() >= 0).isEmpty();
+    }
+
+    /// The sum of the shortest pauses so far. The core reports no time for a node that it has never seen.
+    private Duration uptimeAtLeast() {
+        return PERIOD_SHORT.multipliedBy(looks);
     }
 
     private boolean isGone(NodeSnapshot node) {

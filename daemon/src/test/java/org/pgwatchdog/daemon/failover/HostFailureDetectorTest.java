@@ -105,6 +105,22 @@ class HostFailureDetectorTest {
         assertThat(silent).containsExactly(1);
     }
 
+    @Test
+    void timeSinceTheStartCountsTowardsTheWaitForAHostThatHasNotBooted() throws IOException {
+        configureWith(
+                "wd_authkey = 'key'\nmanage_replication = on\nreplication_synchronous = on\n");
+        inState = Duration.ZERO;
+        ClusterSnapshot starting = cluster(WatchdogState.DEAD, false);
+        for (int round = 0; round < 100; round++) {
+            assertThat(hosts.pause(starting)).hasMillis(100);
+            hosts.look(starting);
+        }
+
+        assertThat(asked.subList(0, 11)).containsOnly(HostFailureDetector.Question.PORT);
+        assertThat(asked.subList(11, 99)).containsOnly(HostFailureDetector.Question.PORT_SOON);
+        assertThat(hosts.pause(starting)).hasSeconds(1);
+    }
+
     /// The life check waits for `wd_heartbeat_deadtime`.
     @Test
     void aLeaderDoesNotWaitForTheLossOfASilentStandby() {

@@ -114,13 +114,18 @@ final class SimLeader {
                 daemon.after(daemon.host.view().inTouch() ? 2000 : 250, this::watch);
                 return;
             }
+            IntPredicate doubtful = id -> daemon.host.view().primary() < 0 && isMissing(id);
             lookAtAll(
                     world,
                     daemon,
-                    this::isMissing,
+                    doubtful,
                     100,
                     reports -> {
-                        List<State> now = reports.values().stream().map(Report::state).toList();
+                        List<State> now =
+                                reports.values().stream()
+                                        .filter(one -> !doubtful.test(one.backend()))
+                                        .map(Report::state)
+                                        .toList();
                         if (!now.equals(states)) {
                             states = now;
                             statesSince = world.now();
@@ -142,7 +147,7 @@ final class SimLeader {
         boolean allHaveBooted =
                 byRecord
                         && daemon.lastPrimary.backend() < 0
-                        && states.stream().allMatch(State.STANDBY::equals);
+                        && reports.values().stream().allMatch(one -> one.is(State.STANDBY));
         return lost >= 0
                 || isHostMissing(reports)
                 || allHaveBooted
