@@ -64,8 +64,7 @@ public final class ClientHold implements AutoCloseable {
 
     /// Lets go of all that an earlier process held when it was killed.
     public synchronized void start() {
-        traces.flatMap(PoolTraces::main).ifPresent(main -> main.signal(PoolProcess.SIGCONT));
-        held = children();
+        held = traces.map(PoolTraces::processes).orElse(List.of());
         release();
     }
 
@@ -164,7 +163,7 @@ public final class ClientHold implements AutoCloseable {
 
     /// The same for an attachment, which is less urgent than a detachment.
     PoolAccess.Verdict duringAttachment(Supplier<PoolAccess.Verdict> request) {
-        return during(request, LOGIN_MAX, () -> holdAfterLogins(ATTACH_MAX));
+        return during(despiteReconnects(request), LOGIN_MAX, () -> holdAfterLogins(ATTACH_MAX));
     }
 
     /// The same for the detachment of a standby, which may be running: Pgpool-II refuses a client whose login it interrupts.
@@ -177,10 +176,10 @@ public final class ClientHold implements AutoCloseable {
     /// until all are queued. A busy one is not, because it may have to start the process that receives the requests.
     PoolAccess.Verdict duringBatch(Supplier<PoolAccess.Verdict> requests) {
         return during(
-                () -> {
+                despiteReconnects(() -> {
                     Optional<PoolProcess> idle =
                             traces.flatMap(PoolTraces::main)
-                                    .filter(main -> waits(main, "select", "poll"));
+                                    .filter(main -> main.waitsInAny("select", "poll"));
                     Runnable resume =
                             () -> idle.ifPresent(main -> main.signal(PoolProcess.SIGCONT));
                     idle.ifPresent(main -> main.signal(PoolProcess.SIGSTOP));
@@ -191,7 +190,7 @@ public final class ClientHold implements AutoCloseable {
                     } finally {
                         resume.run();
                     }
-                },
+                }),
                 LOGIN_MAX,
                 () -> hold(ATTACH_MAX));
     }
@@ -205,8 +204,9 @@ public final class ClientHold implements AutoCloseable {
         }
         try {
             boolean _ =
-                    Waits.until(SLEEP_MAX, LOOK, () -> !waits(main.get(), "nanosleep", "do_wait"));
-            if (Waits.until(busy, LOOK, () -> waits(main.get(), "select", "poll"))) {
+                    Waits.until(
+                            SLEEP_MAX, LOOK, () -> !main.get().waitsInAny("nanosleep", "do_wait"));
+            if (Waits.until(busy, LOOK, () -> main.get().waitsInAny("select", "poll"))) {
                 hold.run();
             }
             PoolAccess.Verdict verdict = request.get();
@@ -229,15 +229,18 @@ public final class ClientHold implements AutoCloseable {
         traces.flatMap(PoolTraces::main)
                 .ifPresent(main ->
                         Waits.until(
-                                ATTACH_MAX, LOOK, () -> !isHolding() || waits(main, "nanosleep")));
+                                ATTACH_MAX,
+                                LOOK,
+                                () -> !isHolding() || main.waitsInAny("nanosleep")));
     }
 
     private synchronized boolean isHolding() {
         return !held.isEmpty();
     }
 
-    private static boolean waits(PoolProcess main, String... functions) {
-        return Stream.of(functions).anyMatch(main.waitsIn()::contains);
+    private Supplier<PoolAccess.Verdict> despiteReconnects(Supplier<PoolAccess.Verdict> request) {
+        return () ->
+                traces.map(known -> RespawnLoop.interruptFor(known, request)).orElseGet(request);
     }
 
     private List<PoolProcess> children() {

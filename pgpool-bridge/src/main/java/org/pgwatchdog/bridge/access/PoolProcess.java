@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.pgwatchdog.command.CFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,14 @@ record PoolProcess(long pid) {
         return ProcessHandle.of(pid).stream()
                 .flatMap(ProcessHandle::children)
                 .map(child -> new PoolProcess(child.pid()))
+                .toList();
+    }
+
+    /// The same from the kernel's list, which is much faster, but can be incomplete or missing.
+    List<PoolProcess> listedChildren() {
+        return Stream.of(read("task/" + pid + "/children").split(" ", -1))
+                .filter(word -> !word.isBlank())
+                .map(word -> new PoolProcess(Long.parseLong(word)))
                 .toList();
     }
 
@@ -85,6 +94,10 @@ record PoolProcess(long pid) {
     /// The function of the kernel in which it waits; `0` if it runs, or if the kernel does not tell.
     String waitsIn() {
         return read("wchan");
+    }
+
+    boolean waitsInAny(String... functions) {
+        return Stream.of(functions).anyMatch(waitsIn()::contains);
     }
 
     /// Does nothing if it has ended, or belongs to another user.
