@@ -245,6 +245,10 @@ final class NodeLife {
         }
     }
 
+    boolean hasQueuedEvents() {
+        return !inbox.isEmpty();
+    }
+
     private long turnDelayNanos() {
         return prng.chance(NetworkTimes.TURN_STALL)
                 ? prng.nanosBetween(NetworkTimes.TURN_MAX, NetworkTimes.TURN_STALL_MAX)

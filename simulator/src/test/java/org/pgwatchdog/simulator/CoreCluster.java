@@ -165,6 +165,11 @@ public final class CoreCluster {
             life().offer(event);
         }
 
+        /// Whether the core has yet to process an event that it was offered.
+        public boolean hasQueuedEvents() {
+            return life().hasQueuedEvents();
+        }
+
         /// The state after the last step. The ages in it are those of that moment.
         public ClusterSnapshot state() {
             return life().snapshot();

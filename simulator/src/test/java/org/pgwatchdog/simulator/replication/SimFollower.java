@@ -56,25 +56,19 @@ final class SimFollower implements PrimaryPlacement.Hosts {
             return;
         }
         // The daemon's request for a snapshot is queued behind the bridge's events.
-        daemon.after(
-                10,
-                () ->
-                        rules.beforeAttachment(now(), node.core.state(), backend, this)
-                                .ifPresentOrElse(
-                                        next ->
-                                                move(
-                                                        next,
-                                                        moved ->
-                                                                daemon.await(
-                                                                        moved ? 2000 : 0,
-                                                                        () ->
-                                                                                node.core
-                                                                                                .state()
-                                                                                                .vip()
-                                                                                        == VipPhase
-                                                                                                .IDLE,
-                                                                        _ -> then.run())),
-                                        then));
+        daemon.await(
+                2000, () -> !node.core.hasQueuedEvents(), _ -> beforeAttachment(backend, then));
+    }
+
+    private void beforeAttachment(int backend, Runnable then) {
+        Consumer<Boolean> awaitRelease =
+                moved ->
+                        daemon.await(
+                                moved ? 2000 : 0,
+                                () -> node.core.state().vip() == VipPhase.IDLE,
+                                _ -> then.run());
+        rules.beforeAttachment(now(), node.core.state(), backend, this)
+                .ifPresentOrElse(next -> move(next, awaitRelease), then);
     }
 
     /// @param here carries the switchover out on this node
