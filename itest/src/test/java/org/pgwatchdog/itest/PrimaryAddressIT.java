@@ -10,6 +10,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -179,9 +180,14 @@ class PrimaryAddressIT {
 
         Set<Netns> others =
                 othersThan(old).stream().map(cluster.network()::host).collect(Collectors.toSet());
+        long separated = Instant.now().getEpochSecond();
         cluster.network().cut(Set.of(cluster.network().host(old)), others);
 
         awaitAddressAtSuccessorOf(old);
+        assertThat(cluster.sh(cluster.primary(), "journalctl -u pgwatchdog --since @" + separated))
+                .as("the wait overlaps with the failover, so it is too short to be reported")
+                .contains(ADDRESS + " is assigned")
+                .doesNotContain("node " + old + " does not answer, and its host may keep");
         assertThat(direct).succeedsWithin(PROMPTLY);
         assertThat(pooled).succeedsWithin(PROMPTLY);
         Await.until(
