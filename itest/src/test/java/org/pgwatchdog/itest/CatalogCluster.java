@@ -18,6 +18,7 @@ import org.pgwatchdog.daemon.client.Status;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.net.Command;
 import org.pgwatchdog.itest.net.LocalHttp;
+import org.pgwatchdog.itest.net.Netns;
 import org.pgwatchdog.itest.net.Safety;
 import org.pgwatchdog.itest.systemd.SystemdHost;
 
@@ -186,6 +187,21 @@ final class CatalogCluster implements AutoCloseable {
 
     void powerOff(Hosts hosts) {
         ids(hosts).forEach(installed::lose);
+    }
+
+    /// Gives the other hosts a permanent ARP entry for this one. If it is off, connections to it then hang instead of failing after
+    /// three seconds, as they do in a cloud.
+    void pinAddressOf(Hosts host) {
+        Netns target = installed.network().host(id(host));
+        String mac = target.ip("-brief", "link", "show", "eth0").split("\\s+", -1)[2];
+        for (int id : roles) {
+            if (id != id(host)) {
+                installed
+                        .network()
+                        .host(id)
+                        .ip("neigh", "replace", target.address(), "lladdr", mac, "dev", "eth0");
+            }
+        }
     }
 
     /// Boots those of the hosts that are off.

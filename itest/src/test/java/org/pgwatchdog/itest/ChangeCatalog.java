@@ -48,8 +48,24 @@ final class ChangeCatalog {
                         disks(),
                         services(),
                         restoredPrimaries(),
-                        copiedStandbys())
+                        copiedStandbys(),
+                        // Last, because the pinned address remains.
+                        powerFailures())
                 .flatMap(List::stream);
+    }
+
+    private static List<Change> powerFailures() {
+        Step searchWasAborted =
+                on(STANDBYS, "journalctl -b -u pgwatchdog | grep 'which delays its start'");
+        return List.of(
+                new Change("power-failure-without-primary")
+                        .inCi()
+                        .failure(
+                                on(ALL, "sync -f /"),
+                                cluster -> cluster.powerOff(ALL),
+                                cluster -> cluster.pinAddressOf(PRIMARY),
+                                cluster -> cluster.powerOn(STANDBYS))
+                        .outcome(standbysFollow(), searchWasAborted));
     }
 
     private static List<Change> sessionSettings() {
