@@ -5,7 +5,7 @@
   <parent>
     <groupId>org.pgwatchdog</groupId>
     <artifactId>pgwatchdog</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>itest</artifactId>
   <name>pgwatchdog: itest</name>
