@@ -3,19 +3,15 @@ package org.pgwatchdog.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.pgwatchdog.itest.comparison.PatroniCluster;
 import org.pgwatchdog.itest.net.Safety;
+import org.pgwatchdog.itest.systemd.DebianRelease;
 import org.pgwatchdog.itest.systemd.ManualPage;
-import org.pgwatchdog.itest.systemd.SystemdHost;
 
-/// The procedures of docs/start/from-patroni.md, while a client writes through HAProxy at keepalived's address. It needs an image of its own, so CI runs only
-/// [SetupBesidePatroniIT].
-@Tag("night")
+/// The procedures of docs/start/from-patroni.md, while a client writes through HAProxy at keepalived's address.
 @RequiresSystemd
 @RunsDatabases
 class FromPatroniIT {
@@ -39,7 +35,7 @@ class FromPatroniIT {
 
     @Test
     void clientsAreServedDuringTheMoveAndTheReturn() throws IOException {
-        try (InstalledCluster hosts = InstalledCluster.of(PatroniCluster.image(), 3)) {
+        try (InstalledCluster hosts = InstalledCluster.of(DebianRelease.TRIXIE.root(), 3)) {
             cluster = hosts;
             String address = hosts.network().vip().replaceFirst("[0-9]+$", "222");
             startPatroni(address);
@@ -53,11 +49,6 @@ class FromPatroniIT {
                 switchOver();
                 returnToPatroni();
             }
-            System.out.println(
-                    "itest: CPU time of the hosts: "
-                            + hosts.machines().stream()
-                                    .map(SystemdHost::cpuTime)
-                                    .reduce(Duration.ZERO, Duration::plus));
         }
     }
 

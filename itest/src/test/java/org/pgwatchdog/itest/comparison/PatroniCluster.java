@@ -101,7 +101,7 @@ public final class PatroniCluster implements Product {
     }
 
     /// Installs Debian 13 with these programs, unless that has been done.
-    public static Path image() throws IOException {
+    static Path image() throws IOException {
         return DebianRelease.TRIXIE.root("comparison-trixie", PACKAGES);
     }
 

@@ -13,9 +13,9 @@ public enum DebianRelease {
     BULLSEYE("postgresql-13-pgpool2"),
     /// Pgpool-II 4.3.5 as on this machine, but with nothing else that this machine has; and podman.
     BOOKWORM("podman,crun,containernetworking-plugins"),
-    /// Pgpool-II 4.6.1, Patroni, Ansible and firewalld.
+    /// Pgpool-II 4.6.1, Patroni with HAProxy and keepalived, Ansible and firewalld.
     TRIXIE(
-            "postgresql-17-pgpool2,patroni,python3-etcd,etcd-server,ansible-core,python3-apt,firewalld");
+            "postgresql-17-pgpool2,patroni,python3-etcd,etcd-server,haproxy,keepalived,ansible-core,python3-apt,firewalld");
 
     private static final Duration INSTALLATION = Duration.ofMinutes(15);
     private static final Path BASE = Path.of("target", "debian");
