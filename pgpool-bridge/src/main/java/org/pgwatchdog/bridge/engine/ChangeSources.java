@@ -134,6 +134,8 @@ final class ChangeSources {
     /// waits for its detachment, and the record decides whether the other servers have all commits.
     void hostSilent(int backend) {
         if (state.settings().fenced() && backend == state.backends().primary()) {
+            // A quarantined primary is voted on later, and that request must not be withdrawn.
+            primarySilentAt = primarySilentAt.isNever() ? primarySilentAt : state.now();
             primaryDied(backend, SILENT);
             return;
         }

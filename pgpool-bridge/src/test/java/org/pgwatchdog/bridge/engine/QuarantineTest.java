@@ -105,6 +105,25 @@ final class QuarantineTest {
     }
 
     @Test
+    void voteOnAQuarantinedPrimaryIsRepeatedWhileItsHostStaysSilent() {
+        EngineRun fenced = EngineRun.fenced(Backends.streaming(".."));
+        fenced.follows("ud", 0);
+        for (int second = 0; second < 12; second++) {
+            fenced.send(new BridgeEvent.HostSilent(0));
+            fenced.pass(Duration.ofSeconds(1));
+            if (second == 6) {
+                assertThat(fenced.quarantined()).containsExactly(0);
+                fenced.bookHeard("uu", 0);
+            }
+        }
+
+        fenced.answer(FailoverResult.TRANSITION);
+        fenced.forget();
+        fenced.pass(EngineLimits.RETRY);
+        assertThat(fenced.wanted()).contains(detach(0, FailoverRequest.UPDATE));
+    }
+
+    @Test
     void silentPrimaryIsLeftToTheHealthCheck() {
         run.follows("uuu", 0);
         run.seen("aaa", 0);
