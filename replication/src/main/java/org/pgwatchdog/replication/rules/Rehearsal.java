@@ -245,6 +245,7 @@ public final class Rehearsal {
                 && one.is(State.STANDBY)
                 && one.receiver().isCutOff()
                 && Fitness.objection(one, primary).isEmpty()
+                && one.trouble().code() != Trouble.Code.NOT_STREAMING
                 && (!one.has(Flag.REPLAY_PAUSED) || one.has(Flag.NEEDS_RESTART));
     }
 

@@ -215,6 +215,8 @@ final class SafePromotionTest {
         assertThat(forecast(primary, standby, silent(2)).obstacle())
                 .endsWith("only on backend 2, which does not answer");
         assertThat(forecast(primary, standby).obstacle()).contains("its commits would wait");
+        Report stuck = cutOff(2, 1, 100).with(new Trouble(Trouble.Code.NOT_STREAMING, "", ""));
+        assertThat(forecast(primary, standby, stuck).obstacle()).contains("its commits would wait");
         assertThat(forecast(silent(0), standby).obstacle())
                 .isEqualTo("backend 0 does not answer as the primary");
     }
