@@ -12,7 +12,8 @@ import org.pgwatchdog.bridge.engine.PoolView;
 import org.pgwatchdog.core.model.BackendStatuses;
 
 /// A model of the Pgpool-II on one host with `bridge_mode = 'managed'`, where it has neither health checks nor hooks. It handles
-/// one request at a time, searches for the primary among the attached backends, and refuses PCP for a second after each change.
+/// one request at a time, searches for the primary among the attached backends, and refuses PCP during its first search and
+/// for a second after each change.
 /// Its status file survives a power failure. Times are milliseconds.
 final class SimPgpool {
     /// `search_primary_node_timeout` in seconds.
@@ -51,6 +52,7 @@ final class SimPgpool {
                 () -> {
                     running = true;
                     busy = true;
+                    refusesUntil = Long.MAX_VALUE;
                     if (attached.isEmpty()) {
                         // Pgpool-II ignores a status file in which all backends are down.
                         attached.addAll(world.plan.names().keySet());

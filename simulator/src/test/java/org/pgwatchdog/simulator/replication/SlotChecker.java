@@ -71,6 +71,10 @@ final class SlotChecker {
         if (!database.standby) {
             return world.now() - repairedAt[consumer] < AFTER_REPAIR;
         }
+        if (database.isolated && world.cluster.primary() < 0) {
+            // A former primary may resume, and receives no WAL meanwhile.
+            return true;
+        }
         if (!world.slotsOnStandbys || !database.streamsFrom(database.source)) {
             return world.slotsOnStandbys;
         }
