@@ -96,6 +96,12 @@ public record ClusterRecord(
                         == Lineage.Relation.UNRELATED;
     }
 
+    /// Whether this WAL is on the timeline of the recorded primary or descends from it. That timeline is unknown until a successor has
+    /// written the record itself.
+    boolean isContinuedBy(Lineage wal) {
+        return replaced.isEmpty() && wal.position().timeline() >= timeline && !isBypassedBy(wal);
+    }
+
     /// Whether the record remains true while these standbys confirm commits. An empty set means that commits need no
     /// confirmation.
     ///

@@ -113,8 +113,13 @@ public final class Rollback {
                 && (wroteTheRecordedTimeline || record.isBypassedBy(Lineage.of(server)));
     }
 
+    /// Whether the record shows a later primary than this one, or at least the choice of one.
+    static boolean hasLostItsRole(ClusterRecord record, Report primary) {
+        return isSuperseded(record, primary) || isReplaced(record, primary);
+    }
+
     /// Whether a failover has recorded a successor for this primary, and the primary has not been promoted again since.
-    static boolean isReplaced(ClusterRecord record, Report primary) {
+    private static boolean isReplaced(ClusterRecord record, Report primary) {
         return record.replaced().contains(primary.backend())
                 && primary.timeline() <= record.highestTimelineBesides(record.primary());
     }

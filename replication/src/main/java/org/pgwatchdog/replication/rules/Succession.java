@@ -310,7 +310,10 @@ public final class Succession {
     /// Returns the step that is needed because a server runs as a primary; empty if a standby has to be promoted.
     private Optional<Step> amongPrimaries(
             Duration elapsed, ClusterView view, List<Report> all, List<Report> strays) {
-        List<Report> latest = onLatestTimeline(view, all);
+        List<Report> latest =
+                onLatestTimeline(view, all).stream()
+                        .filter(one -> !isFormerPrimary(one, view))
+                        .toList();
         for (Report one : all) {
             if (one.is(State.PROMOTING)) {
                 return Optional.of(
@@ -342,10 +345,19 @@ public final class Succession {
         return Optional.empty();
     }
 
+    /// Whether this detached server still runs as a primary, although the record shows that it was replaced. It can take part in the
+    /// failover only as a standby.
+    private boolean isFormerPrimary(Report one, ClusterView view) {
+        return one.is(State.PRIMARY)
+                && !wish.forced()
+                && !view.isAttached(one.backend())
+                && Rollback.hasLostItsRole(record, one);
+    }
+
     private List<Report> onLatestTimeline(ClusterView view, List<Report> servers) {
         int last = record.isInUse() ? record.primary() : wish.lost();
         int decided = promoted >= 0 ? promoted : wish.forced() ? wish.preferred() : last;
-        return Timelines.onLatest(servers, view, wish.lastPrimary(), decided, record.bound());
+        return Timelines.onLatest(servers, view, wish.lastPrimary(), decided, record);
     }
 
     /// Waits for an operator if two timelines have diverged and nothing shows which one belongs to the cluster.

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.pgwatchdog.replication.rules.Lineage.Relation;
 import org.pgwatchdog.replication.rules.Report.State;
@@ -102,14 +103,17 @@ final class Timelines {
     /// For example, if A is on timeline 1, and B and C are on timeline 2, which branched off from it, the result is B
     /// and C. This holds even if A has the highest LSN, because choosing A would lose all commits on timeline 2.
     ///
+    /// With a record, the backend status decides only among timelines that continue the recorded one. For example, B was lost just
+    /// after its promotion, A was promoted instead, and C confirmed its commits. After a power failure, the status can show B as
+    /// attached and C as detached, and the bound can still lie before both promotions.
+    ///
     /// @param decided the backend whose timeline is preferred in case of doubt; negative if there is none
-    /// @param bound identifies the cluster's timeline, because a successor that was lost before its first commit does not reach it
     static List<Report> onLatest(
             Collection<Report> servers,
             ClusterView view,
             Report lastPrimary,
             int decided,
-            WalBound bound) {
+            ClusterRecord record) {
         List<Report> known = servers.stream().filter(one -> one.timeline() > 0).toList();
         List<Report> tips =
                 known.stream()
@@ -117,12 +121,16 @@ final class Timelines {
                                 known.stream()
                                         .noneMatch(it -> relation(it, one) == Relation.DESCENDANT))
                         .toList();
+        Predicate<Report> plausible =
+                one -> !record.isInUse() || record.isContinuedBy(Lineage.of(one));
         Comparator<Report> evidence =
                 Comparator.<Report, Boolean>comparing(one -> one.backend() == decided)
-                        .thenComparing(one -> bound.isReachedBy(one))
-                        .thenComparing(one -> view.isAttached(one.backend()))
+                        .thenComparing(one -> record.bound().isReachedBy(one))
+                        .thenComparing(one -> plausible.test(one))
+                        .thenComparing(one -> plausible.test(one) && view.isAttached(one.backend()))
                         .thenComparing(one ->
-                                lastPrimary.timeline() > 0
+                                plausible.test(one)
+                                        && lastPrimary.timeline() > 0
                                         && relation(one, lastPrimary) != Relation.UNRELATED);
         List<Report> best =
                 tips.stream()

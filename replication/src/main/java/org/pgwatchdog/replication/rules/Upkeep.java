@@ -453,9 +453,7 @@ public final class Upkeep {
             ClusterView view, Report own, Optional<Report> source, WalHistory history) {
         if (primary == backend) {
             order.end();
-            if (view.isAttached(backend)
-                    && (Rollback.isSuperseded(bindingRecord(), own)
-                            || Rollback.isReplaced(bindingRecord(), own))) {
+            if (view.isAttached(backend) && Rollback.hasLostItsRole(bindingRecord(), own)) {
                 // This begins a failover, which finds the recorded primary.
                 return Step.DETACH;
             }

@@ -173,6 +173,38 @@ final class WalBoundTest {
         assertThat(promoting.highestTimelineBesides(2)).isEqualTo(2);
     }
 
+    /// Backend 1 was lost after its promotion to timeline 2. Backend 2 has confirmed commits of backend 0 on timeline 3.
+    @Test
+    void anOutdatedStatusDoesNotFavorAnAbandonedTimeline() {
+        List<Report> reports =
+                List.of(
+                        silent(0),
+                        after(1, 500, cutOff(1, 2, 900)),
+                        after(1, 500, cutOff(2, 3, 600)));
+        var succession =
+                new Succession(NAMES, new Succession.Wish(-1, -1, false, Reports.NO_REPORT));
+
+        succession.recordIs(record(1, 1, 2).writtenBy(0, 3, Set.of(1, 2)));
+        assertThat(succession.next(Succession.PATIENCE, view(-1, 1), reports))
+                .as("SAFETY: the recorded timeline continues")
+                .isEqualTo(new Step.Attach(2));
+
+        succession.recordIs(
+                new ClusterRecord(9, 0, 1, Set.of(1, 2), Set.of(1)).with(BOUND, Set.of()));
+        assertWaits(succession.next(Succession.PATIENCE, view(-1, 1), reports), "have diverged");
+    }
+
+    @Test
+    void aReplacedPrimaryBecomesAStandbyIfItsSuccessorIsLost() {
+        var succession =
+                new Succession(NAMES, new Succession.Wish(0, -1, false, Reports.NO_REPORT));
+        succession.recordIs(record(1, 1, 2).writtenBy(0, 2, Set.of(1, 2)));
+        List<Report> reports = List.of(silent(0), primary(1, 1, 600), cutOff(2, 1, 500));
+
+        assertThat(succession.next(Succession.PATIENCE, view(-1, 2), reports))
+                .isEqualTo(new Step.Demote(1));
+    }
+
     @Test
     void format2ExtendsFormat1AndSurvivesItsRepetition() {
         RecordCopy whole =

@@ -67,7 +67,8 @@ final class SimFailover {
     private void recordIs(ClusterRecord current) {
         record = current;
         succession.recordIs(world.mutant.forLeader(current, world.hosts));
-        unbounded.recordIs(current.with(WalBound.NONE, Set.of()));
+        var onlySystemId = new WalBound(current.bound().systemId(), WalBound.NONE.confirmed(), 0);
+        unbounded.recordIs(current.with(onlySystemId, Set.of()));
     }
 
     /// Has it wait only a moment for the primary and for detached backends, because they have failed.
