@@ -40,6 +40,12 @@ final class PlacementSeedsTest {
         assertThat(moves).as("moves of the leader").isGreaterThan(SEEDS / 2);
     }
 
+    /// The next leader resumes a switchover whose successor was promoted by a frozen leader. Both servers then run as primaries.
+    @Test
+    void aResumedSwitchoverPermitsOnlyOnePrimary() {
+        assertThat(new PlacementRun(World.joint(247, Mutant.NONE)).run()).isEmpty();
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"SWITCHOVER", "CRASH"})
     void theLeaderFollowsOnlyWithTheSetting(Change change) {

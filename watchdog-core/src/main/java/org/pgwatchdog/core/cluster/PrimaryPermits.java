@@ -471,7 +471,7 @@ public final class PrimaryPermits {
             noteReplaced();
             since = cluster.now();
             progressMillis = 0;
-            orderly = request.has(FailoverRequest.CONFIRMED) && reports.runsAsPrimary(old);
+            orderly = request.has(FailoverRequest.CONFIRMED) && mayShutDownCleanly(old);
             cluster.lease().askSoon();
         }
         orderly &= !hasLostHostOf(old);
@@ -483,6 +483,14 @@ public final class PrimaryPermits {
             cluster.lease().askSoon();
         }
         return replaceable;
+    }
+
+    /// A clean shutdown needs a permit. A new leader that resumes a switchover grants none if the successor already runs.
+    private boolean mayShutDownCleanly(int backend) {
+        return reports.runsAsPrimary(backend)
+                && (!isLimited()
+                        || holder == backend
+                        || reports.latestRunningBesides(backend) == null);
     }
 
     /// Whether the node of this backend has been without a permit for several seconds. The server is then suspended or gone, so its
@@ -559,7 +567,8 @@ public final class PrimaryPermits {
                                         && !isPermitOver(node.id())
                                         && !isGuardOf(node, backend));
         boolean another = holder != NONE && holder != backend && !isOver(holder);
-        return !awaited && !another && !isWithdrawing();
+        boolean stopping = replaced != backend && isStopping() && !isOver(replaced);
+        return !awaited && !another && !stopping && !isWithdrawing();
     }
 
     /// The latest time until which the host of a backend may let it accept writes. Later permits do not extend this
