@@ -3,7 +3,9 @@ package org.pgwatchdog.bridge.engine;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.pgwatchdog.core.effect.NoticeLevel;
 import org.pgwatchdog.core.message.FailoverKind;
 import org.pgwatchdog.core.message.FailoverRequest;
@@ -25,6 +27,9 @@ final class ChangeSources {
 
     /// When standbys were quarantined because their host is silent.
     private final Map<Integer, MonotonicTime> silentSince = new TreeMap<>();
+
+    /// The standbys on which another node wanted a vote while they could still come back by themselves.
+    private final Set<Integer> deferredVotes = new TreeSet<>();
 
     /// When the primary's host was last found silent; never if it is not.
     private MonotonicTime primarySilentAt = MonotonicTime.NEVER;
@@ -120,6 +125,12 @@ final class ChangeSources {
     void backendFailed(int backend, String reason) {
         if (!state.backends().isDown(backend)) {
             failing.put(backend, new Failure(reason, state.now()));
+        }
+        // If the host has returned without a working server, nothing else would begin this vote.
+        if (!mayComeBack(backend)
+                && !blackout.isPostponed(backend)
+                && deferredVotes.remove(backend)) {
+            voteAgain(backend);
         }
     }
 
@@ -222,6 +233,7 @@ final class ChangeSources {
     /// Requests the detachment of failing backends that are still in use; called at the end of each step.
     void refresh() {
         failing.keySet().removeIf(state.backends()::isDown);
+        deferredVotes.removeIf(id -> !state.backends().isQuarantined(id));
         forgetSilentPrimary();
         failing.forEach((backend, failure) -> {
             boolean quiet = desiredChanges.find(DesiredChange.Aim.DETACH, backend).isEmpty();
@@ -287,7 +299,9 @@ final class ChangeSources {
     /// postpones.
     void resubmit() {
         for (int backend : state.backends().quarantined()) {
-            if (!blackout.isPostponed(backend) && !mayComeBack(backend)) {
+            if (mayComeBack(backend)) {
+                deferredVotes.add(backend);
+            } else if (!blackout.isPostponed(backend)) {
                 voteAgain(backend);
             }
         }

@@ -124,6 +124,19 @@ final class QuarantineTest {
     }
 
     @Test
+    void deferredVoteTakesPlaceIfTheHostReturnsWithoutAWorkingServer() {
+        run.follows("uuu", 0);
+        run.send(new BridgeEvent.HostSilent(1));
+        run.send(new BridgeEvent.ResubmitQuarantined());
+        run.send(new BridgeEvent.BackendFailed(1, "timeout"));
+        assertThat(run.wanted()).isEmpty();
+
+        run.pass(EngineLimits.SILENT_HOST_PATIENCE);
+        run.send(new BridgeEvent.BackendFailed(1, "timeout"));
+        assertThat(run.wanted()).containsExactly(detach(1, FailoverRequest.UPDATE));
+    }
+
+    @Test
     void silentPrimaryIsLeftToTheHealthCheck() {
         run.follows("uuu", 0);
         run.seen("aaa", 0);
