@@ -103,7 +103,12 @@ final class PlacementRun {
                     serving.size() > 1 ? SESSIONS_END_TWICE : RESTLESS, "after " + change);
         }
         int primary = run.cluster.primary();
+        // Sessions are not terminated merely to bring the roles together.
+        boolean clientsCameFirst =
+                change == Change.BLACKOUT
+                        && run.cluster.pools.get(run.leader().id).foundPrimaryAtStart;
         if (!serving.isEmpty()
+                && !clientsCameFirst
                 && world.hosts.get(primary).defects.isEmpty()
                 && run.leader().id != primary) {
             throw new Checker.Complaint(APART, "after " + change);

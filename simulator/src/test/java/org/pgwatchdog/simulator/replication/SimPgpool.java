@@ -22,6 +22,9 @@ final class SimPgpool {
     final SortedSet<Integer> attached = new TreeSet<>();
     int primary;
 
+    /// Whether it could serve clients after its last start without a request of the bridge.
+    boolean foundPrimaryAtStart;
+
     /// What `StoredBackendStatus` keeps on the same disk.
     List<Integer> storedAsDetached = List.of();
 
@@ -159,6 +162,7 @@ final class SimPgpool {
 
     private void finish() {
         world.log("pool " + host.id + ": primary " + primary + ", attached " + attached);
+        foundPrimaryAtStart = refusesUntil == Long.MAX_VALUE && primary >= 0;
         refusesUntil = world.now() + 1000;
         busy = false;
         proceed();
