@@ -124,10 +124,12 @@ public final class Rollback {
                 && primary.timeline() <= record.highestTimelineBesides(record.primary());
     }
 
-    /// Whether this standby must not follow a replaced primary, as only the recorded successor may. Another standby would confirm
-    /// commits that the successor lacks, although the record says that it has all of them.
-    static boolean isReservedForSuccessor(ClusterRecord record, Report primary, int standby) {
-        return standby != record.primary() && isReplaced(record, primary);
+    /// Whether this standby must not follow a primary that the record lists as replaced. It would confirm commits that the successor
+    /// lacks, or lose those of the successor in a rewind. Only the successor itself may follow, unless it has been promoted.
+    static boolean isReservedForSuccessor(ClusterRecord record, Report primary, Report standby) {
+        return record.replaced().contains(primary.backend())
+                && (standby.backend() != record.primary()
+                        || standby.timeline() > record.timeline());
     }
 
     /// Why this server must not follow that primary, be rewound or be replaced automatically; [Trouble#NONE] if it may.

@@ -197,7 +197,7 @@ public final class Upkeep {
                 source.is(State.PRIMARY)
                         && source.backend() == primary
                         && primary != backend
-                        && (order.exists() || mayFollow(source));
+                        && (order.exists() || mayFollow(own, source));
         if (served) {
             order.primarySeen(now);
         }
@@ -276,7 +276,7 @@ public final class Upkeep {
         }
         if (primary == backend
                 && view.isAttached(backend)
-                && Rollback.isLateSuccessor(bindingRecord(), own)) {
+                && (Rollback.isLateSuccessor(bindingRecord(), own) || hasLostItsRole(own))) {
             // This begins a failover, which finds the recorded primary.
             return Step.DETACH;
         }
@@ -453,10 +453,6 @@ public final class Upkeep {
             ClusterView view, Report own, Optional<Report> source, WalHistory history) {
         if (primary == backend) {
             order.end();
-            if (view.isAttached(backend) && Rollback.hasLostItsRole(bindingRecord(), own)) {
-                // This begins a failover, which finds the recorded primary.
-                return Step.DETACH;
-            }
             return means.local() && Rollback.mustStop(record, own)
                     ? Step.DEMOTE
                     : asClusterPrimary(own);
@@ -482,9 +478,18 @@ public final class Upkeep {
         return Step.REST;
     }
 
-    private boolean mayFollow(Report source) {
+    /// Whether this primary was replaced. A suspended one is judged by its files, because it may get a permit at any moment. One
+    /// with a later timeline than the record shows may have been promoted again, and gets time to read the current record.
+    private boolean hasLostItsRole(Report own) {
+        boolean runs = own.is(State.PRIMARY) || (own.is(State.UNKNOWN) && own.timeline() > 0);
+        boolean staysListed =
+                bindingRecord().replaced().contains(backend) && standby.isInStateFor(STALLED);
+        return runs && (Rollback.hasLostItsRole(bindingRecord(), own) || staysListed);
+    }
+
+    private boolean mayFollow(Report own, Report source) {
         return !Rollback.isSuperseded(bindingRecord(), source)
-                && !Rollback.isReservedForSuccessor(bindingRecord(), source, backend);
+                && !Rollback.isReservedForSuccessor(bindingRecord(), source, own);
     }
 
     /// In maintenance mode, the operator may have chosen another primary than the recorded one.

@@ -111,8 +111,19 @@ final class UpkeepTest {
     void aPrimaryThatTheRecordListsAsReplacedIsDetached() {
         view = view(1, 0, 1);
         upkeep.compareWith(new ClusterRecord(9, 0, 1, Set.of(1, 2), Set.of(1, 2)));
+        assertThat(during(1, down(1, State.UNKNOWN, 2, 150)))
+                .as("suspended")
+                .containsExactly(Step.DETACH);
         assertThat(during(1, primary(1, 2, 150))).containsExactly(Step.DETACH);
         assertThat(during(1, primary(1, 3, 150))).as("promoted again").doesNotContain(Step.DETACH);
+        assertThat(during(10, primary(1, 3, 150))).as("still listed").contains(Step.DETACH);
+    }
+
+    /// The replaced primary had been promoted again, so its timeline is later than the recorded one.
+    @Test
+    void nothingIsRewoundToMatchAReplacedPrimary() {
+        upkeep.compareWith(new ClusterRecord(9, 2, 1, Set.of(0, 1), Set.of(0)));
+        assertThat(during(100, DIVERGED)).as("SAFETY: steps").isEmpty();
     }
 
     @Test
