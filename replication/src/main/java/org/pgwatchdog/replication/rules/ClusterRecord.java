@@ -96,10 +96,9 @@ public record ClusterRecord(
                         == Lineage.Relation.UNRELATED;
     }
 
-    /// Whether this WAL is on the timeline of the recorded primary or descends from it. That timeline is unknown until a successor has
-    /// written the record itself.
+    /// Whether this WAL is on the recorded timeline or descends from it.
     boolean isContinuedBy(Lineage wal) {
-        return replaced.isEmpty() && wal.position().timeline() >= timeline && !isBypassedBy(wal);
+        return wal.position().timeline() >= timeline && !isBypassedBy(wal);
     }
 
     /// Whether the record remains true while these standbys confirm commits. An empty set means that commits need no

@@ -51,13 +51,14 @@ record Lineage(WalPosition position, List<WalPosition> ancestors) {
                         || comparison.relation() == Relation.DESCENDANT);
     }
 
-    /// Whether it has WAL of the other one's timeline beyond that one's position, whatever followed afterwards.
+    /// Whether it has WAL of the other one's timeline beyond that one's position, or of a later timeline before its own.
     boolean continues(Lineage other) {
-        return contains(other)
-                && path().stream()
-                        .anyMatch(end ->
-                                end.timeline() == other.position.timeline()
-                                        && end.offset() > other.position.offset());
+        return ancestors.stream().anyMatch(end -> end.timeline() > other.position.timeline())
+                || (contains(other)
+                        && path().stream()
+                                .anyMatch(end ->
+                                        end.timeline() == other.position.timeline()
+                                                && end.offset() > other.position.offset()));
     }
 
     private List<WalPosition> path() {

@@ -288,9 +288,11 @@ public final class Succession {
                 : record.forked().contains(one.backend());
     }
 
-    /// Whether an earlier attempt to replace the same primary has chosen this server.
+    /// Whether an earlier failover has chosen this server in place of the same primary.
     private boolean isRecordedSuccessor(Report one) {
-        return one.backend() == record.primary() && record.replaced().contains(wish.lost());
+        return one.backend() == record.primary()
+                && (record.replaced().contains(wish.lost())
+                        || Rollback.isSuperseded(record, wish.lastPrimary()));
     }
 
     private boolean isForced(Report one) {

@@ -122,7 +122,7 @@ final class Timelines {
                                         .noneMatch(it -> relation(it, one) == Relation.DESCENDANT))
                         .toList();
         Predicate<Report> plausible =
-                one -> !record.isInUse() || record.isContinuedBy(Lineage.of(one));
+                one -> !record.isInUse() || mayHaveLatestCommits(one, tips, record);
         Comparator<Report> evidence =
                 Comparator.<Report, Boolean>comparing(one -> one.backend() == decided)
                         .thenComparing(one -> record.bound().isReachedBy(one))
@@ -140,6 +140,16 @@ final class Timelines {
                 .filter(one ->
                         best.stream().anyMatch(it -> relation(it, one) == Relation.SAME_TIMELINE))
                 .toList();
+    }
+
+    /// Until a successor has written the record, its timeline is known only to be later than those of the servers that it has replaced.
+    private static boolean mayHaveLatestCommits(
+            Report one, List<Report> tips, ClusterRecord record) {
+        boolean isOfSuccessor =
+                !record.replaced().contains(one.backend())
+                        && tips.stream().allMatch(other -> other.timeline() <= one.timeline());
+        return record.isContinuedBy(Lineage.of(one))
+                && (record.replaced().isEmpty() || isOfSuccessor);
     }
 
     /// Returns the relation of the first server's timeline to the second server's timeline.

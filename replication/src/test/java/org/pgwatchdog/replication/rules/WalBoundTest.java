@@ -191,7 +191,45 @@ final class WalBoundTest {
 
         succession.recordIs(
                 new ClusterRecord(9, 0, 1, Set.of(1, 2), Set.of(1)).with(BOUND, Set.of()));
+        assertThat(succession.next(Succession.PATIENCE, view(-1, 1), reports))
+                .isEqualTo(new Step.Attach(2));
+
+        succession.recordIs(
+                new ClusterRecord(9, 0, 1, Set.of(1, 2), Set.of(2)).with(BOUND, Set.of()));
         assertWaits(succession.next(Succession.PATIENCE, view(-1, 1), reports), "have diverged");
+    }
+
+    @Test
+    void theRecordedPrimaryIsNotJudgedByThePrimaryOfAnOutdatedStatus() {
+        var succession =
+                new Succession(
+                        NAMES,
+                        new Succession.Wish(1, -1, false, after(1, 500, primary(1, 2, 600))));
+        succession.recordIs(record(1).writtenBy(0, 3, Set.of()));
+        List<Report> reports =
+                List.of(after(1, 500, cutOff(0, 3, 900)), after(1, 500, cutOff(1, 2, 600)));
+
+        assertThat(succession.next(Succession.PATIENCE, view(-1), reports))
+                .isEqualTo(new Step.Attach(0));
+    }
+
+    /// Only backend 2 has the commits of timeline 2, although its own timeline was abandoned.
+    @Test
+    void aLostSuccessorCountsIfTheOtherStandbyHasMissedATimeline() {
+        Details history =
+                cutOff(2, 3, 900)
+                        .details()
+                        .withHistory(List.of(new WalPosition(1, 500), new WalPosition(2, 800)));
+        var succession =
+                new Succession(
+                        NAMES, new Succession.Wish(0, -1, false, primary(0, 4, 900).with(history)));
+        succession.recordIs(record(1, 1, 2).writtenBy(0, 4, Set.of(1, 2)));
+        List<Report> reports =
+                List.of(silent(0), cutOff(1, 1, 500), cutOff(2, 3, 900).with(history));
+
+        assertWaits(
+                succession.next(Succession.PATIENCE, view(-1, 1), reports),
+                "only on the synchronous standby backend 2");
     }
 
     @Test
