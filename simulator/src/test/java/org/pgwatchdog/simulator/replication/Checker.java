@@ -192,7 +192,7 @@ final class Checker {
         return branch.promised() > 0 && !database.has(branch, branch.promised());
     }
 
-    private boolean hasAllCommits(SimPostgres database) {
+    boolean hasAllCommits(SimPostgres database) {
         return branches.stream().noneMatch(branch -> lacks(database, branch));
     }
 
@@ -273,11 +273,14 @@ final class Checker {
         branches.forEach(branch -> branch.waiveBeyond(lastRecord.bound().confirmed()));
     }
 
-    /// Whether a restored server may have had the only copy of a commit among the hosts that have power.
+    /// Whether a restored server may have had the only copy of a commit among the readable servers.
     boolean mustWaitAfterRestore() {
         return setBack.stream()
                 .anyMatch(one ->
                         (one.id == lastRecord.primary() && lastRecord.standbys().isEmpty())
+                                || (one.id == lastRecord.primary()
+                                        && lastRecord.standbys().stream()
+                                                .anyMatch(id -> world.databases.get(id).damaged))
                                 || world.hosts.stream().anyMatch(host -> !host.powered));
     }
 

@@ -3,6 +3,7 @@ package org.pgwatchdog.simulator.replication;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.pgwatchdog.replication.rules.ClusterRecord;
 import org.pgwatchdog.replication.rules.ClusterView;
 import org.pgwatchdog.replication.rules.SynchronousMode;
 
@@ -155,8 +156,21 @@ final class JointRun {
                                 record.standbys().isEmpty()
                                         || record.standbys().stream()
                                                 .map(world.databases::get)
-                                                .anyMatch(one -> one.damaged || one.isSuspended()))
+                                                .anyMatch(one ->
+                                                        one.damaged
+                                                                || one.isSuspended()
+                                                                || aloneHasCommitsButHasDiverged(
+                                                                        one, record)))
                         .isPresent();
+    }
+
+    /// A lost successor cannot be told from a standby that was promoted by mistake, so it is not promoted automatically.
+    private boolean aloneHasCommitsButHasDiverged(SimPostgres server, ClusterRecord record) {
+        return !world.databases.get(record.primary()).branch.isOrFollows(server.branch)
+                && world.databases.stream()
+                        .filter(one -> !isOff(one.id) && one.id != server.id)
+                        .noneMatch(world.checker::hasAllCommits)
+                && record.standbys().size() > 1;
     }
 
     private boolean isOff(int backend) {

@@ -98,15 +98,18 @@ final class PlacementRun {
                 throw new Checker.Complaint(UNFIT, "at " + world.now());
             }
         }
-        if (serving.size() > 1 || world.leaderMoves > moves + 1) {
+        // Such clients keep the leader from moving, unless they connect while it is handing over.
+        boolean clientsCameFirst =
+                change == Change.BLACKOUT
+                        && serving.stream()
+                                .anyMatch(id ->
+                                        id != old.id
+                                                && run.cluster.pools.get(id).foundPrimaryAtStart);
+        if ((serving.size() > 1 && !clientsCameFirst) || world.leaderMoves > moves + 1) {
             throw new Checker.Complaint(
                     serving.size() > 1 ? SESSIONS_END_TWICE : RESTLESS, "after " + change);
         }
         int primary = run.cluster.primary();
-        // Sessions are not terminated merely to bring the roles together.
-        boolean clientsCameFirst =
-                change == Change.BLACKOUT
-                        && run.cluster.pools.get(run.leader().id).foundPrimaryAtStart;
         if (!serving.isEmpty()
                 && !clientsCameFirst
                 && world.hosts.get(primary).defects.isEmpty()
