@@ -22,6 +22,7 @@ import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.time.Task;
+import org.pgwatchdog.command.time.Waits;
 import org.pgwatchdog.core.address.WritePermission;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PrimaryRole;
@@ -52,6 +53,10 @@ public final class FencedDatabases
 
     /// The shortest time between two ends of a standby's connection: it must get time to connect anew.
     private static final Duration DISCONNECT_AGAIN = Duration.ofSeconds(10);
+
+    /// How long maintenance mode waits for a demotion. systemd can report the start of the former primary a few seconds after the
+    /// switchover has finished.
+    private static final Duration DEMOTION_END_MAX = Duration.ofSeconds(5);
 
     private final List<PrimaryFence.Server> servers;
     private final Supplier<MonotonicTime> clock;
@@ -159,6 +164,7 @@ public final class FencedDatabases
     /// Afterwards the core is told that this node guards no database, so the leader neither grants permits nor waits for them.
     @Override
     public void suspendFencing() throws IOException {
+        boolean _ = Waits.until(DEMOTION_END_MAX, Duration.ofMillis(50), this::isNoneEnding);
         PrimaryFence last;
         Optional<ServiceGuard> itsGuard;
         synchronized (this) {
@@ -181,6 +187,10 @@ public final class FencedDatabases
         synchronized (reporting) {
             core.accept(new Event.DatabasesGuarded(List.of(), List.of(), List.of()));
         }
+    }
+
+    private synchronized boolean isNoneEnding() {
+        return ending.isEmpty();
     }
 
     @Override
