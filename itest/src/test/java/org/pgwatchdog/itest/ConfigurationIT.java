@@ -145,7 +145,7 @@ class ConfigurationIT extends ProcedureScenario {
         append(2, "postgresql.conf", "default_transaction_read_only = on");
         cluster.sh(2, "systemctl reload postgresql@15-main; systemctl disable pgpool2");
         awaitWarnings(
-                "backend 2 (pg3) would refuse writes",
+                "backend 2 (pg3): backend 2 would refuse writes",
                 "pgpool2.service would not start after a power failure of node 2");
         cluster.awaitStatus(status -> status.contains("Failover: ready"));
         assertThat(
