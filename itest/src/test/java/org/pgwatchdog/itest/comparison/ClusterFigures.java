@@ -49,9 +49,10 @@ public final class ClusterFigures {
         }
         Path output = Files.createDirectories(directory.resolve(arguments[0]));
         ClusterFigures figures = new ClusterFigures(options, output);
-        for (int repetition = 1; repetition <= options.repetitions(); repetition++) {
+        for (int done = 0; done < options.repetitions(); done += options.runsPerCluster()) {
             for (String cluster : options.clusters()) {
-                figures.complete(cluster, repetition);
+                figures.complete(
+                        cluster, Math.min(done + options.runsPerCluster(), options.repetitions()));
             }
         }
         System.out.print(figures.results.table(Options.CLUSTERS));
@@ -74,9 +75,9 @@ public final class ClusterFigures {
             }
             try (Site site = new Site(product(cluster), root, large)) {
                 install(site, cluster);
-                for (Row row : rows) {
-                    if (!measure(site, cluster, row)
-                            || (row != rows.getLast() && !recovers(site))) {
+                for (int i = 0; i < rows.size(); i++) {
+                    if (!measure(site, cluster, rows.get(i))
+                            || (i < rows.size() - 1 && !recovers(site))) {
                         failed = true;
                         break;
                     }
@@ -88,7 +89,7 @@ public final class ClusterFigures {
     private List<Row> missing(String cluster, int runs) throws IOException {
         List<Row> missing = new ArrayList<>();
         for (Row row : options.rowsOf(cluster)) {
-            if (results.runs(cluster, row).size() < runs) {
+            for (int run = results.runs(cluster, row).size(); run < runs; run++) {
                 missing.add(row);
             }
         }

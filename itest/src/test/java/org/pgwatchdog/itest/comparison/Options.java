@@ -9,11 +9,13 @@ import java.util.Optional;
 
 /// The options of `bench/run cluster`.
 ///
+/// @param runsPerCluster how many runs of each row are taken before the cluster is replaced
 /// @param deb the package to measure; if empty, it is built from the checkout
 record Options(
         List<String> clusters,
         List<Row> rows,
         int repetitions,
+        int runsPerCluster,
         Duration idleAge,
         Optional<Path> deb) {
     static final String PGWATCHDOG = "pgwatchdog";
@@ -29,6 +31,7 @@ record Options(
         List<String> clusters = CLUSTERS;
         List<String> rows = keys;
         int repetitions = 10;
+        int runsPerCluster = 1;
         int idleMinutes = 10;
         Optional<Path> deb = Optional.empty();
         for (int i = 0; i < words.size(); i += 2) {
@@ -41,19 +44,21 @@ record Options(
                 case "--clusters" -> clusters = choice(name, value, CLUSTERS);
                 case "--rows" -> rows = choice(name, value, keys);
                 case "--repetitions" -> repetitions = number(name, value);
+                case "--runs-per-cluster" -> runsPerCluster = Math.max(1, number(name, value));
                 case "--idle-minutes" -> idleMinutes = number(name, value);
                 case "--package" -> deb = Optional.of(file(directory.resolve(value)));
                 default ->
                         throw new IllegalArgumentException(
                                 "unknown option '"
                                         + name
-                                        + "'; --clusters, --rows, --repetitions, --idle-minutes or --package");
+                                        + "'; --clusters, --rows, --repetitions, --runs-per-cluster, --idle-minutes or --package");
             }
         }
         return new Options(
                 clusters,
                 rows.stream().map(keys::indexOf).map(List.of(Row.values())::get).toList(),
                 repetitions,
+                runsPerCluster,
                 Duration.ofMinutes(idleMinutes),
                 deb);
     }
