@@ -462,13 +462,11 @@ final class Checker {
     private Optional<String> lackOfProtection(int primary) {
         SimPostgres database = world.databases.get(primary);
         boolean streams = world.databases.stream().anyMatch(one -> one.streamsFrom(primary));
-        boolean isProtected =
-                storedRecord()
-                        .filter(record ->
-                                record.primary() == primary && !record.standbys().isEmpty())
-                        .isPresent();
+        // In the middle of a write, no version may be on a majority.
+        ClusterRecord inEffect = storedRecord().orElse(lastRecord);
+        boolean isProtected = inEffect.primary() == primary && !inEffect.standbys().isEmpty();
         if (streams && !isProtected) {
-            return Optional.of("no synchronous standby is recorded: " + storedRecord());
+            return Optional.of("no synchronous standby is recorded: " + inEffect);
         }
         if (!streams
                 && world.plan.synchronous() == SynchronousMode.ON
