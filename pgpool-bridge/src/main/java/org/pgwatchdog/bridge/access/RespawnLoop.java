@@ -13,6 +13,9 @@ import org.pgwatchdog.command.time.Waits;
 /// Without a backend, each child of Pgpool-II exits when it has refused one client. The main process handles requests only after it has
 /// replaced all children that have exited (native `reaper`), which never happens if clients reconnect fast enough. Suspending the
 /// replacements ends that loop. Children that existed before, and thus the open sessions, are not affected.
+///
+/// A child is suspended only when it has set its process title. Just after the fork, it still has the exit callbacks of the main
+/// process (native `fork_a_child`). If it were terminated then, it would remove the semaphores and the pid file.
 final class RespawnLoop {
     /// After this time the children are resumed, and the bridge repeats its request.
     private static final Duration LIMIT = Duration.ofSeconds(3);
@@ -48,7 +51,9 @@ final class RespawnLoop {
                                     return true;
                                 }
                                 for (PoolProcess child : main.listedChildren()) {
-                                    if (!earlier.contains(child) && suspended.add(child)) {
+                                    if (!earlier.contains(child)
+                                            && child.servesClients()
+                                            && suspended.add(child)) {
                                         child.signal(PoolProcess.SIGSTOP);
                                     }
                                 }

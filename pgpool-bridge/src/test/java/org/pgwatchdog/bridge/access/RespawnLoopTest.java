@@ -13,11 +13,14 @@ import org.pgwatchdog.bridge.pool.PoolAccess;
 
 final class RespawnLoopTest {
     /// Like Pgpool-II, this script writes its status file only when it has no child to replace. With job control, `wait` also returns
-    /// for a suspended child.
+    /// for a suspended child. The script fails if a child without a title is suspended.
     private static final String POOL =
             """
             set -m
-            while sleep 0.05 & wait $!; do :; done
+            while
+                sleep 0.2 & wait $! || exit
+                (exec -a 'pgpool: wait for connection request' sleep 0.05) & wait $!
+            do :; done
             echo up >pgpool_status
             while [ -e /proc/$! ]; do sleep 0.05; done
             """;
