@@ -356,6 +356,7 @@ public final class PeerMesh implements AutoCloseable, Peers, RequestChannel, Pee
         if (connection.peer().isPresent()) {
             NodeId peer = connection.peer().get();
             if (link(peer).forget(connection)) {
+                orderRpc.disconnected(peer);
                 tell(new Event.LinkClosed(peer, connection.side(), reason));
             }
         } else if (unidentified) {
@@ -510,6 +511,7 @@ public final class PeerMesh implements AutoCloseable, Peers, RequestChannel, Pee
     }
 
     private void heard(NodeId peer, PeerMessageCodec.Opened opened) {
+        opened.aside().place().ifPresent(place -> orderRpc.heardFrom(peer, place.process()));
         setRefusedAsDuplicate(false);
         if (opened.aside().stamp().isPresent()) {
             link(peer).stamped();

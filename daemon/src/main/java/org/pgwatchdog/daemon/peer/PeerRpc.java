@@ -6,6 +6,8 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +42,7 @@ final class PeerRpc {
     private final Post post;
     private final Map<Integer, Waiting> waiting = new HashMap<>();
     private final Map<NodeId, Integer> answering = new HashMap<>();
+    private final Map<NodeId, Long> processes = new HashMap<>();
     private int lastId;
 
     /// What is asked for.
@@ -60,7 +63,8 @@ final class PeerRpc {
         }
     }
 
-    private record Waiting(NodeId peer, CompletableFuture<byte[]> answer) {}
+    /// @param process the peer's process that was asked, if it is known
+    private record Waiting(NodeId peer, Optional<Long> process, CompletableFuture<byte[]> answer) {}
 
     /// How packets leave: `undelivered` is run if no connection takes it.
     @FunctionalInterface
@@ -85,7 +89,7 @@ final class PeerRpc {
             return;
         }
         int id = ++lastId;
-        waiting.put(id, new Waiting(peer, answer));
+        waiting.put(id, new Waiting(peer, Optional.ofNullable(processes.get(peer)), answer));
         var _ =
                 loop.schedule(
                         () ->
@@ -102,6 +106,25 @@ final class PeerRpc {
                 peer,
                 new PeerPacket(kind.question, id, question),
                 () -> giveUp(id, () -> new ConnectException("not connected")));
+    }
+
+    /// Notes which process of a peer is running, and fails the questions to an earlier one. A quick restart is not reported as a loss.
+    void heardFrom(NodeId peer, long process) {
+        if (Objects.equals(processes.put(peer, process), process)) {
+            return;
+        }
+        Map.copyOf(waiting)
+                .forEach((id, question) -> {
+                    if (question.peer().equals(peer)
+                            && question.process().orElse(process) != process) {
+                        giveUp(id, () -> new IOException("the node has restarted"));
+                    }
+                });
+    }
+
+    /// Notes that a connection has closed, so the next question may reach another process.
+    void disconnected(NodeId peer) {
+        processes.remove(peer);
     }
 
     /// Takes a packet of an identified peer.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,6 +58,29 @@ final class HistoryRpcTest extends MeshFixture {
         slow.complete(new byte[2]);
         assertThat(answer(first)).hasSize(2);
         assertThat(one.seen(Event.MessageReceived.class)).isEmpty();
+    }
+
+    @Test
+    void aRequestFailsWhenTheProcessThatWasAskedIsReplaced() {
+        var rpc =
+                new PeerRpc(
+                        new EmbeddedChannel().eventLoop(),
+                        PeerRpc.Kind.ORDER,
+                        (_, request) -> request,
+                        (_, _, _) -> {});
+        var before = new CompletableFuture<byte[]>();
+        var after = new CompletableFuture<byte[]>();
+        rpc.heardFrom(ONE, 7000);
+        rpc.ask(ONE, new byte[0], Duration.ofHours(1), before);
+        rpc.disconnected(ONE);
+        rpc.heardFrom(ONE, 7000);
+        assertThat(before).as("after a reconnection").isNotDone();
+
+        rpc.disconnected(ONE);
+        rpc.ask(ONE, new byte[0], Duration.ofHours(1), after);
+        rpc.heardFrom(ONE, 8000);
+        assertThat(before).isCompletedExceptionally();
+        assertThat(after).isNotDone();
     }
 
     @Test
