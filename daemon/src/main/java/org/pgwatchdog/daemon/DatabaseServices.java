@@ -101,7 +101,8 @@ final class DatabaseServices implements AutoCloseable {
                         node.core(),
                         bridge::serverDied,
                         this::isMistakenPromotion,
-                        this::mayResume);
+                        this::mayResume,
+                        this::wasReplaced);
         this.configuration =
                 new ClusterConfiguration(
                         node.settings(),
@@ -219,6 +220,10 @@ final class DatabaseServices implements AutoCloseable {
     /// With `manage_replication`, only pgwatchdog promotes a server.
     private boolean isMistakenPromotion(int backend) {
         return replication.filter(managed -> !managed.wasToldToPromote(backend)).isPresent();
+    }
+
+    private boolean wasReplaced(int backend) {
+        return replication.filter(managed -> managed.wasReplaced(backend)).isPresent();
     }
 
     private boolean mayResume(int backend) {

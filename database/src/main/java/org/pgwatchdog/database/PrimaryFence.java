@@ -153,6 +153,18 @@ public final class PrimaryFence implements AutoCloseable {
         permit.set(Permit.ALWAYS);
     }
 
+    /// Returns for how long a running primary has had no permit, including the time before this process started and the time for
+    /// which the host was frozen. The result is zero for any other server. Does not block.
+    public Duration timeWithoutPermit(int backend) {
+        FencedServer server = server(backend).orElse(null);
+        if (server == null || server.primary().isEmpty()) {
+            return Duration.ZERO;
+        }
+        long now = timer.now();
+        long since = Math.min(permit.end(), server.isSuspended() ? server.suspendedAt() : now);
+        return Duration.ofNanos(now - since);
+    }
+
     private void allow(Collection<Integer> backends) {
         boolean changed = false;
         for (FencedServer server : servers) {

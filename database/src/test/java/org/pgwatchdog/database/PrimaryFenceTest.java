@@ -91,9 +91,11 @@ class PrimaryFenceTest {
         System.out.println("last acknowledged commit: " + late / 1000 + " us after the end");
 
         assertThat(late).isLessThan(Duration.ofMillis(200).toNanos());
+        assertThat(fence.timeWithoutPermit(1)).isGreaterThan(Duration.ofMillis(250));
 
         fence.permit(Set.of(1), System.nanoTime() + Duration.ofMinutes(1).toNanos());
         await().atMost(PATIENCE).until(() -> last.get() > end + 600_000_000);
+        await().atMost(PATIENCE).until(() -> fence.timeWithoutPermit(1).isZero());
         for (Thread writer : writers) {
             writer.interrupt();
             writer.join();

@@ -39,6 +39,7 @@ final class RecordStore {
     private static final int REQUESTS_MAX = 16;
 
     private static final int BACKOFF_MILLIS_MAX = 40;
+    private static final Duration READ_AGAIN = Duration.ofMillis(100);
 
     /// Longer than the age of any report in a status.
     private static final Duration REPORT_AGE = Duration.ofSeconds(13);
@@ -102,6 +103,18 @@ final class RecordStore {
         RecordCopy.latest(answers, members.size())
                 .ifPresent(latest -> repair(members, replies, latest));
         return RecordCopy.assumed(answers, members.size());
+    }
+
+    /// The latest record, or this node's own copy if too few members answer for that long.
+    ClusterRecord readOrLocal(Duration patience) {
+        var time = new TimeLimit(patience);
+        do {
+            ClusterRecord record = read();
+            if (!record.isUnknown()) {
+                return record;
+            }
+        } while (!time.spent() && Waits.sleep(READ_AGAIN));
+        return local();
     }
 
     /// Repeats the request by which `latest` was written. For the member that is the same as a delayed message.

@@ -57,6 +57,9 @@ public final class Replication implements AutoCloseable {
     /// A status asks a standby again if it appears to lag by more than this many bytes.
     private static final long DOUBTFUL_LAG = 64 << 10;
 
+    /// How long a suspended primary waits for a cluster record that cannot be read.
+    private static final Duration RECORD_MAX = Duration.ofSeconds(10);
+
     /// An older report is not shown.
     private static final Duration STALE = Duration.ofSeconds(10);
 
@@ -158,6 +161,14 @@ public final class Replication implements AutoCloseable {
     /// Fencing does not know of a later primary that has been restarted as a standby, but the cluster record does.
     public boolean mayResume(int backend) {
         return databases.records().read().permitsResuming(backend);
+    }
+
+    /// Whether the cluster record shows a successor of this suspended primary. If too few members answer, this node's own copy
+    /// decides: no failover is possible then, so the cluster would otherwise stay without a primary.
+    public boolean wasReplaced(int backend) {
+        ClusterRecord record = databases.records().readOrLocal(RECORD_MAX);
+        return !record.permitsResuming(backend)
+                && Rollback.hasLostItsRole(record, databases.look(backend));
     }
 
     /// The cluster has decided something about the backends.

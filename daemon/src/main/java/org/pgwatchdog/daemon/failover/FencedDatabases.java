@@ -63,6 +63,8 @@ public final class FencedDatabases
     private final Consumer<Event> core;
     private final IntConsumer died;
     private final IntPredicate mayResume;
+    private final IntPredicate wasReplaced;
+    private final WithheldPermits withheld = new WithheldPermits();
     private volatile CountDownLatch looked = new CountDownLatch(1);
     private volatile CountDownLatch permitted = new CountDownLatch(1);
     private final SortedMap<Integer, Integer> ended = new TreeMap<>();
@@ -80,6 +82,7 @@ public final class FencedDatabases
 
     private SortedSet<Integer> primaries = new TreeSet<>();
     private SortedMap<Integer, WalPosition> heldBack = new TreeMap<>();
+    private List<Integer> granted = List.of();
     private List<Integer> allowed = List.of();
     private MonotonicTime until = MonotonicTime.ZERO;
     private MonotonicTime disconnectFrom = MonotonicTime.ZERO;
@@ -99,19 +102,22 @@ public final class FencedDatabases
     /// @param died told the number of a primary that has ended without having been stopped
     /// @param isMistake whether a promotion of this backend without a permit must be a mistake
     /// @param mayResume whether this backend may become the primary again; may block
+    /// @param wasReplaced whether the cluster record shows a successor of this suspended primary; may block
     public FencedDatabases(
             List<PrimaryFence.Server> servers,
             Supplier<MonotonicTime> clock,
             Consumer<Event> core,
             IntConsumer died,
             IntPredicate isMistake,
-            IntPredicate mayResume) {
+            IntPredicate mayResume,
+            IntPredicate wasReplaced) {
         this.unpermitted = new UnpermittedPrimaries(isMistake);
         this.servers = List.copyOf(servers);
         this.clock = clock;
         this.core = core;
         this.died = died;
         this.mayResume = mayResume;
+        this.wasReplaced = wasReplaced;
     }
 
     /// Sets who is told when [#writePermission] may have changed.
@@ -344,6 +350,9 @@ public final class FencedDatabases
             }
         }
         primaries = new TreeSet<>(backends);
+        if (withheld.retain(backends)) {
+            allowGranted();
+        }
         ended.keySet().removeAll(backends);
         return lost;
     }
@@ -369,12 +378,46 @@ public final class FencedDatabases
     /// Lets these backends accept writes until then, and no others.
     @Override
     public synchronized void permit(List<Integer> backends, MonotonicTime end) {
-        allowed = backends;
+        granted = backends;
         until = end;
+        PrimaryFence now = fence;
+        for (int id : primaries) {
+            if (now != null
+                    && withheld.needsComparison(
+                            id, now.timeWithoutPermit(id), granted.contains(id))) {
+                Task.run("compare-primary", () -> compareWithRecord(id));
+            }
+        }
+        allowGranted();
+    }
+
+    /// An internal error is logged by the task, and must not keep the primary suspended.
+    private void compareWithRecord(int backend) {
+        boolean replaced = false;
+        try {
+            replaced = wasReplaced.test(backend);
+        } finally {
+            compared(backend, replaced);
+        }
+    }
+
+    private synchronized void compared(int backend, boolean replaced) {
+        if (!withheld.compared(backend, replaced)) {
+            allowGranted();
+        } else if (!ending.contains(backend)) {
+            LOG.warn(
+                    "terminating backend {}, because the cluster record shows that it was replaced while it was suspended",
+                    backend);
+            end(backend, false);
+        }
+    }
+
+    private void allowGranted() {
+        allowed = withheld.allowedOf(granted);
         apply();
         permitted.countDown();
         changed.run();
-        for (int id : backends) {
+        for (int id : allowed) {
             if (primaries.contains(id) && unpermitted.permitted(id)) {
                 Task.run("report-primary", this::report);
             }

@@ -178,6 +178,11 @@ public final class ManagedReplication implements ReplicationAccess, AutoCloseabl
         return replication.wasToldToPromote(backend);
     }
 
+    /// Whether the cluster record shows a successor of this suspended primary. Blocks.
+    public boolean wasReplaced(int backend) {
+        return replication.wasReplaced(backend);
+    }
+
     /// Whether the cluster record permits making this server the primary again. Blocks.
     public boolean mayResume(int backend) {
         return replication.mayResume(backend);

@@ -114,7 +114,7 @@ public final class Rollback {
     }
 
     /// Whether the record shows a later primary than this one, or at least the choice of one.
-    static boolean hasLostItsRole(ClusterRecord record, Report primary) {
+    public static boolean hasLostItsRole(ClusterRecord record, Report primary) {
         return isSuperseded(record, primary) || isReplaced(record, primary);
     }
 

@@ -46,6 +46,14 @@ final class PlacementSeedsTest {
         assertThat(new PlacementRun(World.joint(247, Mutant.NONE)).run()).isEmpty();
     }
 
+    /// The leader has missed two failovers, and a restored standby is ready to confirm the commits of the first primary.
+    @Test
+    void aReplacedPrimaryIsTerminatedInsteadOfResumed() {
+        PlacementRun run = new PlacementRun(World.joint(1848, Mutant.NONE));
+        assertThat(run.run()).isEmpty();
+        assertThat(run.world.story).anyMatch(line -> line.contains("the record shows a successor"));
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"SWITCHOVER", "CRASH"})
     void theLeaderFollowsOnlyWithTheSetting(Change change) {

@@ -4,13 +4,17 @@ import java.util.List;
 import org.pgwatchdog.core.address.WritePermission;
 import org.pgwatchdog.core.event.Event;
 import org.pgwatchdog.core.message.PrimaryRole;
+import org.pgwatchdog.replication.rules.Rollback;
+import org.pgwatchdog.replication.rules.SynchronousMode;
 import org.pgwatchdog.simulator.CoreCluster;
 import org.pgwatchdog.simulator.replication.SimFence.Last;
 
 /// Reports the role of the local server to the core and carries out the core's orders for it, as `FencedDatabases`,
-/// `UnpermittedPrimaries`, `RoleMonitor` and `Demotion` do in one process of a daemon.
+/// `UnpermittedPrimaries`, `WithheldPermits`, `RoleMonitor` and `Demotion` do in one process of a daemon.
 final class SimFencedDatabase {
     private static final int NONE = -1;
+    private static final long LONG_SUSPENSION = 5000;
+    private static final long RECORD_MAX = 10_000;
 
     private final World world;
     private final SimDaemon daemon;
@@ -30,6 +34,10 @@ final class SimFencedDatabase {
     private boolean hasPermit;
     private boolean primary;
     private boolean ending;
+    private boolean granted;
+    private boolean withheld;
+    private boolean comparing;
+    private long suspendedAt = Long.MAX_VALUE;
 
     /// Whether the server was promoted without a permit.
     private boolean unpermitted;
@@ -58,6 +66,7 @@ final class SimFencedDatabase {
     }
 
     void look() {
+        suspendedAt = database.isSuspended() ? Math.min(suspendedAt, world.now()) : Long.MAX_VALUE;
         boolean lapsed = fence.isValid() != wasValid;
         if (lapsed) {
             fence.lapse();
@@ -117,6 +126,7 @@ final class SimFencedDatabase {
             ended = NONE;
         }
         primary = database.isPrimary();
+        withheld &= primary;
         report();
     }
 
@@ -165,7 +175,42 @@ final class SimFencedDatabase {
         return unpermitted ? 0 : timeline;
     }
 
-    void permit(boolean allowed, long end) {
+    void permit(boolean isGranted, long end) {
+        granted = isGranted;
+        withheld |=
+                primary
+                        && world.plan.synchronous() != SynchronousMode.OFF
+                        && world.now() - Math.min(fence.permitEnd(), suspendedAt)
+                                >= LONG_SUSPENSION;
+        allowGranted(end);
+        if (granted && withheld && !comparing) {
+            comparing = true;
+            compareWithRecord(world.now() + RECORD_MAX);
+        }
+    }
+
+    private void compareWithRecord(long limit) {
+        daemon.record.read(read -> {
+            if (read.isUnknown() && world.now() < limit) {
+                compareWithRecord(limit);
+                return;
+            }
+            comparing = false;
+            withheld &=
+                    Rollback.hasLostItsRole(
+                            read.isUnknown() ? daemon.host.copy.record() : read,
+                            database.examine());
+            if (!withheld) {
+                allowGranted(fence.permitEnd());
+            } else if (!ending) {
+                world.log("fence " + database.id + ": the record shows a successor");
+                end(false);
+            }
+        });
+    }
+
+    private void allowGranted(long end) {
+        boolean allowed = granted && !withheld;
         hasPermit = true;
         fence.permit(allowed, end);
         if (allowed && primary) {
