@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.pgwatchdog.command.files.DurableFiles;
@@ -163,6 +164,13 @@ public record DataDirectory(Path path) {
     /// The process `startup`, `checkpointer` or `walwriter` of the running server; empty if it has none now.
     public Optional<ProcessHandle> backgroundProcess(String name) throws IOException {
         return new ServerProcesses(this).find(name);
+    }
+
+    /// Runs an action on another thread when a [#backgroundProcess] exits, or at once if the kernel cannot report that.
+    ///
+    /// @return tells whether the exit is still being awaited; otherwise the caller must poll
+    public static BooleanSupplier onExit(ProcessHandle process, Runnable action) {
+        return ExitWatch.start(process.pid(), process::isAlive, () -> true, action)::isWaiting;
     }
 
     /// Has the server read its configuration again, if it runs.

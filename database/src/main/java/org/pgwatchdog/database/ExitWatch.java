@@ -3,40 +3,56 @@ package org.pgwatchdog.database;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/// Tells of the end of a server at once, which the next regular look would notice a quarter of a second later. Does nothing
-/// before Linux 5.3.
+/// Reports the exit of a process at once, so that its observer need not poll for it. Does nothing before Linux 5.3.
 final class ExitWatch {
     /// How often it asks whether it is still wanted.
     private static final Duration TURN = Duration.ofSeconds(30);
+
+    private volatile boolean waiting;
 
     private ExitWatch() {}
 
     /// Starts a thread that ends with the server.
     ///
     /// @param ended must not wait
-    static void start(Postmaster postmaster, BooleanSupplier wanted, Runnable ended) {
-        Thread.ofPlatform()
-                .daemon()
-                .name("primary-exit")
-                .start(() -> watch(postmaster, wanted, ended));
+    static ExitWatch start(Postmaster postmaster, BooleanSupplier wanted, Runnable ended) {
+        return start(postmaster.pid(), () -> ProcessStat.isAlive(postmaster), wanted, ended);
     }
 
-    private static void watch(Postmaster postmaster, BooleanSupplier wanted, Runnable ended) {
+    /// Starts a thread that ends with the process.
+    ///
+    /// @param alive whether the ID still belongs to that process
+    static ExitWatch start(
+            long pid, BooleanSupplier alive, BooleanSupplier wanted, Runnable ended) {
+        var watch = new ExitWatch();
+        Thread.ofPlatform()
+                .daemon()
+                .name("process-exit")
+                .start(() -> {
+                    watch.await(pid, alive, wanted);
+                    ended.run();
+                });
+        return watch;
+    }
+
+    /// Whether the process is running and its exit will be reported. Otherwise the observer must poll.
+    boolean isWaiting() {
+        return waiting;
+    }
+
+    private void await(long pid, BooleanSupplier alive, BooleanSupplier wanted) {
         PreallocatedCalls calls = new PreallocatedCalls(0);
-        int process = calls.openProcess(postmaster.pid());
+        int process = calls.openProcess(pid);
         if (process < 0) {
-            // It may have ended already.
-            ended.run();
             return;
         }
         try {
-            // Its id may have gone to another process before.
-            boolean gone = !ProcessStat.isAlive(postmaster);
-            while (!gone && wanted.getAsBoolean()) {
-                gone = calls.awaitEnd(process, TURN);
+            waiting = alive.getAsBoolean();
+            while (waiting && wanted.getAsBoolean()) {
+                waiting = !calls.awaitEnd(process, TURN);
             }
-            ended.run();
         } finally {
+            waiting = false;
             calls.close(process);
         }
     }

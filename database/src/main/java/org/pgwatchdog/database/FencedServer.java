@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// One server of this host: whether it runs as a primary, and whether it is suspended.
@@ -18,6 +19,8 @@ final class FencedServer {
     private @Nullable Postmaster known;
 
     private Optional<String> obstacle = Optional.empty();
+    private @Nullable ExitWatch exit;
+
     private volatile @Nullable Postmaster primary;
     private volatile @Nullable Postmaster standby;
     private volatile @Nullable Postmaster suspended;
@@ -73,8 +76,26 @@ final class FencedServer {
         Postmaster leading = primary;
         Postmaster following = standby;
         return leading != null
-                ? ProcessStat.isAlive(leading)
-                : following != null && ProcessStat.isAlive(following) && data.isStillStandby();
+                ? isAlive(leading)
+                : following != null && isAlive(following) && data.isStillStandby();
+    }
+
+    private boolean isAlive(Postmaster postmaster) {
+        return isWatched() || ProcessStat.isAlive(postmaster);
+    }
+
+    /// Has the exit of the running server reported. For the thread that looks, after each change.
+    void watchExit(BooleanSupplier wanted, Runnable ended) {
+        exit =
+                primary()
+                        .or(this::standby)
+                        .map(it -> ExitWatch.start(it, wanted, ended))
+                        .orElse(null);
+    }
+
+    /// Whether the server is running and its exit will be reported. For the thread that looks.
+    boolean isWatched() {
+        return exit != null && exit.isWaiting();
     }
 
     /// Why the running server cannot be suspended, and so counts as none.

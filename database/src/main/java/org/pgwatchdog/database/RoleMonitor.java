@@ -23,7 +23,10 @@ final class RoleMonitor {
     /// How often it looks while there is a permit, in nanoseconds. When that ends, it looks at once.
     private static final long PERMITTED = 250_000_000;
 
-    /// How often it looks without one: a server that was started or promoted meanwhile can write for that long.
+    /// The same while all servers run as primaries. They lose that role only by an exit, which is reported.
+    private static final long ONLY_PRIMARIES = 2_000_000_000;
+
+    /// How often it looks without a permit: a server that was started or promoted meanwhile can write for that long.
     private static final long FORBIDDEN = 20_000_000;
 
     /// How often it checks whether a server that is held back has followed another one, in nanoseconds.
@@ -96,8 +99,24 @@ final class RoleMonitor {
                 tell();
             }
             first = false;
-            LockSupport.parkNanos(permit.isValid() ? PERMITTED : FORBIDDEN);
+            LockSupport.parkNanos(pause());
         }
+    }
+
+    private long pause() {
+        if (!permit.isValid()) {
+            return FORBIDDEN;
+        }
+        for (FencedServer server : servers) {
+            if (server.primary().isEmpty()
+                    || server.isSuspended()
+                    || !server.isAllowed()
+                    || !server.isWatched()) {
+                return PERMITTED;
+            }
+        }
+        boolean settled = permitted && suspended.isEmpty() && unnoted.isEmpty();
+        return settled ? ONLY_PRIMARIES : PERMITTED;
     }
 
     /// A server that did not run when the permit ended may have been replaced since.
@@ -126,7 +145,7 @@ final class RoleMonitor {
             changed = server.look();
             if (changed) {
                 timer.wake();
-                server.primary().ifPresent(it -> ExitWatch.start(it, () -> !closed, this::hurry));
+                server.watchExit(() -> !closed, this::hurry);
             }
             changed |= hasFollowedAnother(server);
             boolean isNew =

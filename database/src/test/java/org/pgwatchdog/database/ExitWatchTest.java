@@ -1,6 +1,7 @@
 package org.pgwatchdog.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -12,15 +13,18 @@ final class ExitWatchTest {
         Process server = new ProcessBuilder("sleep", "600").start();
         try {
             CountDownLatch ended = new CountDownLatch(1);
-            ExitWatch.start(
-                    new Postmaster(server.pid(), ProcessStat.started(server.pid())),
-                    () -> true,
-                    ended::countDown);
+            ExitWatch watch =
+                    ExitWatch.start(
+                            new Postmaster(server.pid(), ProcessStat.started(server.pid())),
+                            () -> true,
+                            ended::countDown);
             assertThat(ended.await(300, TimeUnit.MILLISECONDS)).isFalse();
+            await().until(watch::isWaiting);
 
             server.destroyForcibly();
 
             assertThat(ended.await(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(watch.isWaiting()).isFalse();
         } finally {
             server.destroyForcibly();
         }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.command.progress.LongStep;
 import org.pgwatchdog.command.progress.ProcessActivity;
@@ -23,13 +24,17 @@ final class CrashRecoveryProgress implements AutoCloseable {
     private final LocalServer server;
     private final DataDirectory data;
     private final StartupProbe startup;
+    private final Runnable mayHaveCrashed;
+    private BooleanSupplier awaitsExit = () -> false;
     private Optional<ProcessHandle> walWriter = Optional.empty();
     private TimeLimit sample = new TimeLimit(Duration.ZERO);
     private @Nullable LongStep step;
     private long firstLsn;
     private long lastLsn;
 
-    CrashRecoveryProgress(LocalServer server) {
+    /// @param mayHaveCrashed runs on another thread when the WAL writer exits
+    CrashRecoveryProgress(LocalServer server, Runnable mayHaveCrashed) {
+        this.mayHaveCrashed = mayHaveCrashed;
         this.server = server;
         this.data = server.data();
         this.startup = new StartupProbe(server);
@@ -53,8 +58,13 @@ final class CrashRecoveryProgress implements AutoCloseable {
         return Optional.of(Duration.ofMillis(current.progress().elapsedMillis()));
     }
 
+    /// Whether the server must be examined frequently, because it is recovering or because a crash would not be reported.
+    boolean needsPolling() {
+        return wasPrimary() && !awaitsExit.getAsBoolean();
+    }
+
     /// Whether the server was a primary, running or recovering, when it was last examined.
-    boolean wasPrimary() {
+    private boolean wasPrimary() {
         return walWriter.isPresent() || step != null;
     }
 
@@ -71,6 +81,7 @@ final class CrashRecoveryProgress implements AutoCloseable {
             return false;
         }
         walWriter = data.backgroundProcess("walwriter");
+        walWriter.ifPresent(process -> awaitsExit = DataDirectory.onExit(process, mayHaveCrashed));
         return walWriter.isEmpty()
                 && !data.isShuttingDown()
                 && server.runs()

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 final class CrashRecoveryWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CrashRecoveryWatch.class);
 
-    private static final Duration PRIMARY_INTERVAL = Duration.ofMillis(250);
-    private static final Duration STANDBY_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration SHORT_INTERVAL = Duration.ofMillis(250);
+    private static final Duration LONG_INTERVAL = Duration.ofSeconds(2);
 
     /// The time between two decisions, each of which asks all servers.
     private static final Duration DECISION_INTERVAL = Duration.ofMillis(500);
@@ -54,17 +54,21 @@ final class CrashRecoveryWatch implements AutoCloseable {
         this.cluster = cluster;
         this.timeout = timeout;
         this.backend = database.member().backend();
-        this.progress = new CrashRecoveryProgress(server);
+        this.progress = new CrashRecoveryProgress(server, this::hurry);
         this.watch =
                 new PeriodicWatch(
                                 "crash-recovery-" + backend,
                                 this::check,
-                                () -> progress.wasPrimary() ? PRIMARY_INTERVAL : STANDBY_INTERVAL)
+                                () -> progress.needsPolling() ? SHORT_INTERVAL : LONG_INTERVAL)
                         .atEnd(progress::close);
     }
 
     void start() {
         watch.start();
+    }
+
+    private void hurry() {
+        watch.lookNow();
     }
 
     private void check() {
