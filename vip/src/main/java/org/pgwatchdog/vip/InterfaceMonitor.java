@@ -130,7 +130,9 @@ public final class InterfaceMonitor implements AutoCloseable {
             return;
         }
         try {
-            source.await(VipLimits.INTERFACE_RECHECK_INTERVAL);
+            source.await(
+                    VipLimits.INTERFACE_RECHECK_INTERVAL,
+                    readingFailed ? List.of() : seen.addresses());
         } catch (IOException e) {
             dropFeed();
             warnPolling(e);

@@ -2,6 +2,8 @@ package org.pgwatchdog.vip.linux;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import org.pgwatchdog.command.time.TimeLimit;
 
 /// The kernel's notifications that a link or an address has changed. The new state is read with [RouteNetlink#read()]
 /// afterwards, so a lost notification does no harm. For one thread at a time, except [#wake()].
@@ -27,10 +29,29 @@ public final class ChangeFeed implements AutoCloseable {
     ///
     /// @return false if nothing changed within the limit
     public boolean await(Duration limit) throws IOException {
-        if (!socket.awaitReadable(limit)) {
-            return false;
-        }
+        return await(limit, List.of());
+    }
+
+    /// The same, but ignores a new lifetime of these addresses, which the kernel announces at each renewal of a lease.
+    public boolean await(Duration limit, List<LocalAddress> known) throws IOException {
+        var time = new TimeLimit(limit);
+        do {
+            if (!socket.awaitReadable(time.asTimeout())) {
+                return false;
+            }
+            if (receiveChanges(known)) {
+                return true;
+            }
+        } while (!time.spent());
+        return false;
+    }
+
+    /// Receives one renewal, or else all pending notifications. A lost notification counts as a change.
+    private boolean receiveChanges(List<LocalAddress> known) throws IOException {
         try {
+            if (isRenewal(socket.receiveNow(datagram), known)) {
+                return false;
+            }
             for (int taken = 0; taken < DATAGRAMS_PER_LOOK_MAX; taken++) {
                 socket.receiveNow(datagram);
             }
@@ -41,6 +62,14 @@ public final class ChangeFeed implements AutoCloseable {
             }
         }
         return true;
+    }
+
+    private boolean isRenewal(int length, List<LocalAddress> known) throws IOException {
+        List<NetlinkMessage> messages = NetlinkMessage.decode(datagram, length);
+        List<LocalAddress> announced = RouteNetlink.addresses(messages);
+        return !messages.isEmpty()
+                && announced.size() == messages.size()
+                && known.containsAll(announced);
     }
 
     /// Ends the wait of another thread, as a change would: the kernel confirms an empty request at once.

@@ -58,14 +58,20 @@ public final class RouteNetlink {
                 links.add(link(message));
             }
         }
+        return new InterfaceTable(
+                links, addresses(dump(NetlinkMessage.GET_ADDRESS, ADDRESS_FIXED_BYTES)));
+    }
+
+    /// The addresses that these messages describe as present.
+    static List<LocalAddress> addresses(List<NetlinkMessage> messages) throws IOException {
         var addresses = new ArrayList<LocalAddress>();
-        for (NetlinkMessage message : dump(NetlinkMessage.GET_ADDRESS, ADDRESS_FIXED_BYTES)) {
+        for (NetlinkMessage message : messages) {
             if (message.type() == NetlinkMessage.NEW_ADDRESS
                     && message.body().length >= ADDRESS_FIXED_BYTES) {
                 address(message, addresses);
             }
         }
-        return new InterfaceTable(links, addresses);
+        return addresses;
     }
 
     /// Adds an address to an interface.
