@@ -1,5 +1,7 @@
 package org.pgwatchdog.lifecheck;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -11,6 +13,7 @@ import org.pgwatchdog.core.model.NodeId;
 import org.pgwatchdog.lifecheck.detect.LifecheckVerdict;
 import org.pgwatchdog.lifecheck.detect.LocalPgpoolDetector;
 import org.pgwatchdog.lifecheck.detect.PortSight;
+import org.pgwatchdog.lifecheck.detect.ProcessSight;
 import org.pgwatchdog.lifecheck.probe.LocalPgpoolProbe;
 import org.pgwatchdog.lifecheck.probe.ProbeOutcome;
 
@@ -29,6 +32,9 @@ final class LocalPgpoolWatch implements Watch {
     private MonotonicTime nextLook;
     private MonotonicTime nextPort;
     private MonotonicTime nextAnswer;
+    private int periods;
+    private ProcessSight lastProcess = new ProcessSight.NotWatched();
+    private Optional<Path> processDirectory = Optional.empty();
 
     /// Whether the program on the port is known to be Pgpool-II. It is not asked again while the port stays open, because
     /// Pgpool-II logs each PCP connection without a login.
@@ -58,7 +64,7 @@ final class LocalPgpoolWatch implements Watch {
     @Override
     public void run(MonotonicTime now) {
         nextLook = now.plus(settings.period());
-        detector.observe(probe.process()).ifPresent(verdicts::reportLocalPgpool);
+        detector.observe(process()).ifPresent(verdicts::reportLocalPgpool);
         askForAnswer(now);
         if (settings.port() == 0 || !(detector.isInDoubt() || now.hasReached(nextPort))) {
             return;
@@ -77,6 +83,19 @@ final class LocalPgpoolWatch implements Watch {
                         sight.isPresent()
                                 ? detector.observe(sight.get())
                                 : detector.observeOtherProgram());
+    }
+
+    /// Between two complete checks, a process that still exists is assumed to be the same one and not to be a zombie.
+    private ProcessSight process() {
+        periods = (periods + 1) % PORT_PERIODS;
+        if (periods == 0 || processDirectory.filter(Files::exists).isEmpty()) {
+            lastProcess = probe.process();
+            processDirectory =
+                    lastProcess instanceof ProcessSight.Running(long pid)
+                            ? Optional.of(Path.of("/proc/" + pid))
+                            : Optional.empty();
+        }
+        return lastProcess;
     }
 
     /// Empty if another program has the port.
