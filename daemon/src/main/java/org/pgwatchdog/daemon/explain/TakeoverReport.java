@@ -38,6 +38,12 @@ public final class TakeoverReport implements HistoryProvider {
     /// The JSON member of an explanation that is true if the primary has changed since the latest takeover.
     public static final String PRIMARY_CHANGED_SINCE = "primaryChangedSince";
 
+    /// The JSON member that is true if the latest takeover directly followed a change of the primary, as it does with
+    /// `leader_follows_primary`.
+    public static final String PRIMARY_CHANGED_JUST_BEFORE = "primaryChangedJustBefore";
+
+    private static final Duration JUST_BEFORE = Duration.ofSeconds(5);
+
     private final EventHistory history;
     private final Supplier<CompletableFuture<ClusterSnapshot>> cluster;
     private final Peers peers;
@@ -168,8 +174,15 @@ public final class TakeoverReport implements HistoryProvider {
                     "\n\nThis takeover was followed by a PostgreSQL "
                             + later.get().toText()
                             + "; see pgwatchdog explain --primary";
+        } else if (number == 1 && followsPromotion(wanted)) {
+            json.addProperty(PRIMARY_CHANGED_JUST_BEFORE, true);
         }
         return new ControlAnswer(true, text, json);
+    }
+
+    private boolean followsPromotion(ClusterTakeover takeover) {
+        long since = Math.max(0, takeover.stamp().millis() - JUST_BEFORE.toMillis());
+        return promotionAfter(new HybridTime(since, 0)).isPresent();
     }
 
     private HistoryAnswer own(HistoryQuestion question) {

@@ -150,6 +150,21 @@ class TakeoverReportTest {
     }
 
     @Test
+    void onlyATakeoverDirectlyAfterAPromotionIsMarked() {
+        var earlier = new EventHistory(InstantSource.offset(wall, Duration.ofSeconds(-60)));
+        PrimaryHistorySyncTest.failOver(earlier, 0, 1);
+        history.add(PrimaryHistory.in(earlier.entries()).getFirst());
+        history.add(takeover(0, 1));
+        assertThat(takeoverReport().explain(LAST).data().toString())
+                .doesNotContain("primaryChanged");
+
+        PrimaryHistorySyncTest.failOver(history, 1, 2);
+        history.add(takeover(1, 2));
+        assertThat(takeoverReport().explain(LAST).data().toString())
+                .contains("\"primaryChangedJustBefore\":true");
+    }
+
+    @Test
     void anOlderPromotionIsNotExplainedInPlaceOfTheLatest() {
         PrimaryHistorySyncTest.failOver(history, 0, 1);
         var lost = new EventHistory(InstantSource.offset(wall, Duration.ofSeconds(1)));

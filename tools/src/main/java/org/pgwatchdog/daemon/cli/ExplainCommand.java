@@ -89,10 +89,11 @@ final class ExplainCommand extends DaemonCommand {
         return print(plain ? moreRecent(answer) : answer);
     }
 
-    /// Explains the latest change of the primary instead of this takeover, if that change is more recent.
+    /// Explains the latest change of the primary instead of this takeover, if that change is more recent or includes it.
     private ControlAnswer moreRecent(ControlAnswer takeover) throws IOException, BadConfiguration {
         if (takeover.done()
-                && !JsonIn.of(takeover.data()).flag(TakeoverReport.PRIMARY_CHANGED_SINCE)) {
+                && !JsonIn.of(takeover.data()).flag(TakeoverReport.PRIMARY_CHANGED_SINCE)
+                && !JsonIn.of(takeover.data()).flag(TakeoverReport.PRIMARY_CHANGED_JUST_BEFORE)) {
             return takeover;
         }
         ControlAnswer change = daemon.ask(new ControlRequest.ExplainPrimary());

@@ -62,6 +62,12 @@ class ExplainCommandTest {
     }
 
     @Test
+    void aLeaderThatFollowsThePrimaryDoesNotHideTheFailover() {
+        takeover = takeover("{primaryChangedJustBefore: true}");
+        assertThat(explain()).contains("the promotion", "pgwatchdog explain last");
+    }
+
+    @Test
     void jsonAndAnArgumentAlwaysMeanATakeover() {
         assertThat(explain("--json")).isEqualTo(takeover.data() + "\n");
         assertThat(explain("last")).isEqualTo("the takeover\n");
