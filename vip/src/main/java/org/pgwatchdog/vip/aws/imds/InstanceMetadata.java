@@ -244,11 +244,10 @@ public final class InstanceMetadata {
         connection.setReadTimeout(millis);
         connection.setRequestMethod(verb);
         connection.setRequestProperty(header, value);
-        // The service may have closed a kept connection meanwhile, and Java does not repeat a PUT.
         connection.setRequestProperty("Connection", "close");
         if (verb.equals("PUT")) {
+            // In streaming mode, Java would not reconnect if a cached connection was closed.
             connection.setDoOutput(true);
-            connection.setFixedLengthStreamingMode(0);
             connection.getOutputStream().close();
         }
         int status = connection.getResponseCode();

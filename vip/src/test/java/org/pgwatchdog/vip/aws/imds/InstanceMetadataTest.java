@@ -3,13 +3,17 @@ package org.pgwatchdog.vip.aws.imds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -60,6 +64,38 @@ class InstanceMetadataTest {
 
     private static FaultKind kind(ApiResult<?> result) {
         return result instanceof ApiResult.Failed<?>(ApiFault fault) ? fault.kind() : null;
+    }
+
+    /// Java shares its cache of connections with the SDK and with other clients of the service.
+    @Test
+    void cachedConnectionsThatTheServiceHasClosedDoNoHarm() throws IOException {
+        try (var server = new ServerSocket(0, 10, InetAddress.ofLiteral("127.0.0.1"))) {
+            Thread.ofPlatform().daemon().start(() -> answerAndClose(server));
+            URI address = URI.create("http://127.0.0.1:" + server.getLocalPort());
+            List<InputStream> bodies = new ArrayList<>();
+            for (int i = 0; i < 4; i++) {
+                bodies.add(address.toURL().openConnection(Proxy.NO_PROXY).getInputStream());
+            }
+            for (InputStream body : bodies) {
+                assertThat(body).hasContent("i-1");
+            }
+            assertThat(new InstanceMetadata(address).text("instance-id", LIMIT))
+                    .isEqualTo(ApiResult.done("i-1"));
+        }
+    }
+
+    private static void answerAndClose(ServerSocket server) {
+        while (!server.isClosed()) {
+            try (Socket client = server.accept()) {
+                int _ = client.getInputStream().read(new byte[4096]);
+                client.getOutputStream()
+                        .write(
+                                "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\ni-1"
+                                        .getBytes(StandardCharsets.US_ASCII));
+            } catch (IOException _) {
+                // The test has ended, or the client has left.
+            }
+        }
     }
 
     @Test
