@@ -61,7 +61,7 @@ class AwsRouteTableIT extends AwsScenario {
         assertThat(cluster.watch().longestOverlap())
                 .as(Safety.ONE_HOLDER + ", except briefly in a handover")
                 .isLessThan(LEASE);
-        leader.start();
+        startFormerLeader();
         formerLeaderIsStandbyAgain();
     }
 
@@ -71,7 +71,7 @@ class AwsRouteTableIT extends AwsScenario {
         leader.killMinus9();
 
         takenOver("killed", Set.of(leader.id()));
-        leader.start();
+        startFormerLeader();
         formerLeaderIsStandbyAgain();
     }
 
@@ -96,6 +96,7 @@ class AwsRouteTableIT extends AwsScenario {
 
     @Test
     void aTakeoverOutlastsWhatAwsDoesForAWhileAndTellsWhatItForbids() {
+        others.forEach(this::awaitReady);
         int before = vpc.leadsTo(AwsIds.SPARE_TABLE).orElseThrow();
         vpc.api().faults().add(moving(AwsIds.CLIENT_TABLE), Fail.requestLimitExceeded(), 2);
         vpc.api().faults().add(moving(AwsIds.CLIENT_TABLE), Fail.internalError(), 3);
@@ -112,7 +113,7 @@ class AwsRouteTableIT extends AwsScenario {
                 .contains("2 of 3 route tables point to")
                 .containsPattern("aws_route_table: \\[5].*" + AwsIds.SPARE_TABLE);
         vpc.heal();
-        leader.start();
+        startFormerLeader();
         formerLeaderIsStandbyAgain();
     }
 
@@ -191,6 +192,33 @@ class AwsRouteTableIT extends AwsScenario {
     }
 
     /// The successor still leads, and nobody but it has the address.
+    /// A node joins before it has loaded the AWS SDK, which takes many seconds on a busy machine.
+    private void startFormerLeader() {
+        long before = routeRequestsOf(leader);
+        leader.start();
+        Await.untilTrue(
+                "its first dry run", Duration.ofMinutes(1), () -> routeRequestsOf(leader) > before);
+    }
+
+    /// Waits until the node's last check of its permissions has succeeded.
+    private void awaitReady(ClusterNode node) {
+        Await.untilTrue(
+                "the readiness of " + node,
+                Duration.ofMinutes(1),
+                () ->
+                        routeRequestsOf(node) >= 3
+                                && node.log().lastIndexOf("IP is not ready")
+                                        <= node.log().lastIndexOf("IP is ready"));
+    }
+
+    private long routeRequestsOf(ClusterNode node) {
+        return vpc.api().log().all().stream()
+                .filter(call ->
+                        call.caller().endsWith(AwsIds.instance(node.id()))
+                                && call.action().equals("ec2:ReplaceRoute"))
+                .count();
+    }
+
     private void formerLeaderIsStandbyAgain() {
         ClusterNode successor = cluster.awaitOneCluster(cluster.timings().recovery());
         assertThat(successor).isNotEqualTo(leader);
