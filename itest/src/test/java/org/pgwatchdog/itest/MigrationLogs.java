@@ -3,6 +3,7 @@ package org.pgwatchdog.itest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.pgwatchdog.itest.net.Await;
@@ -73,11 +74,29 @@ final class MigrationLogs {
                     .as("the warnings of pgwatchdog on %s", machine)
                     .filteredOn(TRUE_WARNING.asPredicate().negate())
                     .isEmpty();
-            assertThat(poolLog(machine).stream().skip(initial.get(host)))
+            assertThat(withoutInterruptedLagChecks(poolLog(machine), initial.get(host)))
                     .as("the warnings and errors of Pgpool-II on %s", machine)
                     .filteredOn(COMPLAINT.asPredicate().and(TRUE_COMPLAINT.asPredicate().negate()))
                     .isEmpty();
         }
+    }
+
+    /// A check of the replication lag fails if a backend is attached after the worker has opened its connections
+    /// (`check_replication_time_lag`). Pgpool-II then replaces that worker. The same error of any other worker is kept.
+    private static List<String> withoutInterruptedLagChecks(List<String> log, int first) {
+        List<String> kept = new ArrayList<>();
+        boolean workerIsOutdated = false;
+        for (String line : log.subList(first, log.size())) {
+            if (line.contains("Starting fail back")) {
+                workerIsOutdated = true;
+            } else if (line.contains("worker process received restart request")) {
+                workerIsOutdated = false;
+            }
+            if (!workerIsOutdated || !line.contains("Failed to check replication time lag")) {
+                kept.add(line);
+            }
+        }
+        return kept;
     }
 
     /// Checks that no Pgpool-II writes anything for this long, once the cluster has settled.
