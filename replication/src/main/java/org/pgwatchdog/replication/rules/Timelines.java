@@ -143,13 +143,20 @@ final class Timelines {
     }
 
     /// Until a successor has written the record, its timeline is known only to be later than those of the servers that it has replaced.
+    /// A timeline below the recorded one cannot be the successor's, and was abandoned by an earlier failover.
     private static boolean mayHaveLatestCommits(
             Report one, List<Report> tips, ClusterRecord record) {
         boolean isOfSuccessor =
                 !record.replaced().contains(one.backend())
                         && tips.stream().allMatch(other -> other.timeline() <= one.timeline());
+        boolean othersAreAbandoned =
+                one.timeline() == record.timeline()
+                        && tips.stream()
+                                .allMatch(other ->
+                                        other.backend() == one.backend()
+                                                || other.timeline() < record.timeline());
         return record.isContinuedBy(Lineage.of(one))
-                && (record.replaced().isEmpty() || isOfSuccessor);
+                && (record.replaced().isEmpty() || isOfSuccessor || othersAreAbandoned);
     }
 
     /// Returns the relation of the first server's timeline to the second server's timeline.

@@ -55,6 +55,12 @@ final class JointSeedsTest {
         });
     }
 
+    /// The successor is lost. Only the replaced primary and a server on a timeline that was abandoned earlier remain.
+    @Test
+    void anAbandonedTimelineDoesNotBlockALaterFailover() {
+        assertThat(new JointRun(216, Mutant.NONE).run()).isEmpty();
+    }
+
     /// The host of a replaced primary becomes the leader, and its core handles an old report of its bridge after the newer status.
     @Test
     void anOutdatedReportOfTheBridgeDoesNotResumeAReplacedPrimary() {
