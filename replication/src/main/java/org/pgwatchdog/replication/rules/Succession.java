@@ -359,7 +359,7 @@ public final class Succession {
     private List<Report> onLatestTimeline(ClusterView view, List<Report> servers) {
         int last = record.isInUse() ? record.primary() : wish.lost();
         int decided = promoted >= 0 ? promoted : wish.forced() ? wish.preferred() : last;
-        return Timelines.onLatest(servers, view, wish.lastPrimary(), decided, record);
+        return timelines.onLatest(servers, view, wish.lastPrimary(), decided, record);
     }
 
     /// Waits for an operator if two timelines have diverged and nothing shows which one belongs to the cluster.

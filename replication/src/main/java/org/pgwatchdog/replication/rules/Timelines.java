@@ -108,7 +108,7 @@ final class Timelines {
     /// attached and C as detached, and the bound can still lie before both promotions.
     ///
     /// @param decided the backend whose timeline is preferred in case of doubt; negative if there is none
-    static List<Report> onLatest(
+    List<Report> onLatest(
             Collection<Report> servers,
             ClusterView view,
             Report lastPrimary,
@@ -144,10 +144,9 @@ final class Timelines {
 
     /// Until a successor has written the record, its timeline is known only to be later than those of the servers that it has replaced.
     /// A timeline below the recorded one cannot be the successor's, and was abandoned by an earlier failover.
-    private static boolean mayHaveLatestCommits(
-            Report one, List<Report> tips, ClusterRecord record) {
+    private boolean mayHaveLatestCommits(Report one, List<Report> tips, ClusterRecord record) {
         boolean isOfSuccessor =
-                !record.replaced().contains(one.backend())
+                (!record.replaced().contains(one.backend()) || hasFollowed(one, record.primary()))
                         && tips.stream().allMatch(other -> other.timeline() <= one.timeline());
         boolean othersAreAbandoned =
                 one.timeline() == record.timeline()
@@ -157,6 +156,13 @@ final class Timelines {
                                                 || other.timeline() < record.timeline());
         return record.isContinuedBy(Lineage.of(one))
                 && (record.replaced().isEmpty() || isOfSuccessor || othersAreAbandoned);
+    }
+
+    /// A former primary is pointed at another server only after their timelines have been compared, so it then has no timeline of its own.
+    private boolean hasFollowed(Report one, int primary) {
+        return one.is(State.STANDBY)
+                && !one.has(Details.Flag.ISOLATED)
+                && upstreamOf(one) == primary;
     }
 
     /// Returns the relation of the first server's timeline to the second server's timeline.

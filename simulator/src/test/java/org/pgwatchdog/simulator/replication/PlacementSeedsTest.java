@@ -46,6 +46,12 @@ final class PlacementSeedsTest {
         assertThat(new PlacementRun(World.joint(247, Mutant.NONE)).run()).isEmpty();
     }
 
+    /// Two successors are lost before they have written the record, and only the first primary has followed the second one.
+    @Test
+    void aFormerPrimaryThatHasFollowedTheSuccessorIsPromoted() {
+        assertThat(new PlacementRun(World.joint(1632, Mutant.NONE)).run()).isEmpty();
+    }
+
     /// The leader has missed two failovers, and a restored standby is ready to confirm the commits of the first primary.
     @Test
     void aReplacedPrimaryIsTerminatedInsteadOfResumed() {
