@@ -9,7 +9,7 @@ import org.pgwatchdog.core.model.WatchdogConfig.Lease;
 /// Among pgwatchdog nodes it takes `leader_deadtime`, which may be shorter, because leases and terms make it harmless
 /// to suspect a leader that is only slow.
 record LeaseTimes(ConfigValues configValues) {
-    /// The value of the tests in docs/reference/performance.md, in which no load made a busy leader count as dead.
+    /// The value of the tests in docs/development/benchmarks.md, in which no load made a busy leader count as dead.
     private static final Duration LEADER_DEADTIME = Duration.ofSeconds(3);
 
     /// Longer, because a call to AWS must end within the lease, and some take seconds.
