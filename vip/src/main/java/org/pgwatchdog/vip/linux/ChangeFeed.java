@@ -27,12 +27,8 @@ public final class ChangeFeed implements AutoCloseable {
 
     /// Waits for a change and discards all pending notifications.
     ///
+    /// @param known addresses for which a new lifetime is not a change; the kernel announces one at each renewal of a lease
     /// @return false if nothing changed within the limit
-    public boolean await(Duration limit) throws IOException {
-        return await(limit, List.of());
-    }
-
-    /// The same, but ignores a new lifetime of these addresses, which the kernel announces at each renewal of a lease.
     public boolean await(Duration limit, List<LocalAddress> known) throws IOException {
         var time = new TimeLimit(limit);
         do {
