@@ -104,6 +104,12 @@ class AwsExampleIT extends OwnClusterScenario {
         first.start();
         cluster.awaitOwnState(first, Set.of("STANDBY"), cluster.timings().join());
 
+        // The leader would hand over to the other pgwatchdog node if that had a running Pgpool-II.
+        for (ClusterNode node : cluster.nodesBut(first)) {
+            if (!node.equals(ours)) {
+                ((JavaNode) node).stopPool();
+            }
+        }
         ours.stopGracefully();
         ownsElasticIp(List.of(first), cluster.timings().takeover());
     }
