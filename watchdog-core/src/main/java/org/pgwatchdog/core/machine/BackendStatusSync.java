@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.pgwatchdog.core.cluster.ClusterState;
 import org.pgwatchdog.core.cluster.RemoteNode;
@@ -353,12 +354,34 @@ final class BackendStatusSync {
                                                         new PeerMessage.GetBackendStatus())));
     }
 
-    /// Does not read the status of a native leader while its failover is in progress. It marks the backend as down
+    /// Does not ask a native leader for its status while its failover is in progress. It marks the backend as down
     /// before the failover command has run, so a node that copied this and then became leader would treat the
     /// failover as done.
     void nativeLeaderBegins() {
-        question = OptionalInt.empty();
         halfWrittenUntil = cluster.now().plus(NATIVE_FAILOVER_MAX);
+    }
+
+    /// Whether the answer to an earlier question may show a backend as down whose failover command has not run yet. A new
+    /// primary is named only after that command. Other answers must count, because a native leader also announces the
+    /// start of a redundant request, and never announces its end (protocol v4, 12.6).
+    private boolean mayBeHalfWritten(BackendStatuses heard) {
+        if (cluster.now().hasReached(halfWrittenUntil)) {
+            return false;
+        }
+        List<Integer> down = downIn(heard);
+        List<Integer> knownDown =
+                cluster.backends().map(BackendStatusSync::downIn).orElse(List.of());
+        int primary = heard.primaryNodeId();
+        boolean hasNewPrimary =
+                primary >= 0 && primary != cluster.primary() && !down.contains(primary);
+        return !hasNewPrimary && !knownDown.containsAll(down);
+    }
+
+    private static List<Integer> downIn(BackendStatuses status) {
+        return IntStream.range(0, status.states().size())
+                .filter(backend -> status.states().get(backend) == BackendState.DOWN)
+                .boxed()
+                .toList();
     }
 
     /// The leader has ended a failover.
@@ -407,6 +430,9 @@ final class BackendStatusSync {
             cluster.sender().accept(from.id(), id);
         }
         BackendStatuses status = configured(withKnownPrimary(said.statuses()));
+        if (mayBeHalfWritten(status)) {
+            return;
+        }
         boolean due = syncInAnyCase || !cluster.backends().equals(Optional.of(status));
         syncInAnyCase = false;
         if (due) {

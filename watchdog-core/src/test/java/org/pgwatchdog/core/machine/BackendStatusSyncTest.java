@@ -144,11 +144,47 @@ final class BackendStatusSyncTest {
         node.hear(0, 70, PeerMessageType.FAILOVER_END);
         int late = node.idOf(0, PeerMessageType.GET_LEADER_DATA);
         node.hear(0, 71, new PeerMessage.FailoverStart(Optional.empty()));
-        node.hear(0, late, new PeerMessage.BackendStatusData(PROMOTED, "n0"));
+        // Pgpool-II names the new primary only after the failover command has run.
+        var halfWritten = new BackendStatuses(PROMOTED.states(), 0);
+        node.hear(0, late, new PeerMessage.BackendStatusData(halfWritten, "n0"));
         assertThat(book(node)).as("half written").contains(ALL_UP);
         assertThat(sentTo(0, node.pass(Duration.ofSeconds(20)))).doesNotContain("d");
         assertThat(sentTo(0, node.hear(0, 72, PeerMessageType.FAILOVER_END))).isEqualTo("d");
         assertThat(answerBook(node, 0, PROMOTED)).contains(new Effect.SyncBackends(PROMOTED));
+    }
+
+    @Test
+    void aRedundantRequestDoesNotHideAnAttachment() {
+        var attached = new BackendStatuses(ALL_UP.states(), 1);
+        assertThat(statusAfterEndAndStart(PROMOTED, attached)).contains(attached);
+    }
+
+    @Test
+    void aRedundantRequestDoesNotHideANewPrimary() {
+        assertThat(statusAfterEndAndStart(ALL_UP, PROMOTED)).contains(PROMOTED);
+    }
+
+    @Test
+    void aDetachmentWhoseCommandMayNotHaveRunIsNotCopied() {
+        for (BackendStatuses halfWritten :
+                List.of(
+                        new BackendStatuses(List.of(BackendState.UP, BackendState.DOWN), 0),
+                        new BackendStatuses(List.of(BackendState.DOWN, BackendState.DOWN), 1),
+                        new BackendStatuses(PROMOTED.states(), BackendStatuses.PRIMARY_NONE))) {
+            assertThat(statusAfterEndAndStart(ALL_UP, halfWritten)).contains(ALL_UP);
+        }
+    }
+
+    /// The native leader ends one failover, and begins another one before it sends its status.
+    private static Optional<BackendStatuses> statusAfterEndAndStart(
+            BackendStatuses before, BackendStatuses sent) {
+        SoloNode node = SoloNode.standbyOfNative();
+        answerBook(node, 0, before);
+        node.hear(0, 70, PeerMessageType.FAILOVER_END);
+        int question = node.idOf(0, PeerMessageType.GET_LEADER_DATA);
+        node.hear(0, 71, new PeerMessage.FailoverStart(Optional.empty()));
+        node.hear(0, question, new PeerMessage.BackendStatusData(sent, "n0"));
+        return book(node);
     }
 
     @Test
