@@ -87,7 +87,8 @@ final class MigrationLogs {
         List<String> kept = new ArrayList<>();
         boolean workerIsOutdated = false;
         for (String line : log.subList(first, log.size())) {
-            if (line.contains("Starting fail back")) {
+            // The capitalization differs between releases.
+            if (line.contains("Starting fail back") || line.contains("starting fail back")) {
                 workerIsOutdated = true;
             } else if (line.contains("worker process received restart request")) {
                 workerIsOutdated = false;
