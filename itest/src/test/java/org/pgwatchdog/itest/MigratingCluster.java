@@ -85,11 +85,18 @@ final class MigratingCluster {
         return holders.iterator().next();
     }
 
-    /// Waits until every Pgpool-II serves clients, and every pgwatchdog node sees one leader and two standby nodes.
+    /// Waits until every Pgpool-II serves clients, every built-in watchdog has joined, and every pgwatchdog node sees one leader and
+    /// two standby nodes.
     void awaitAllNodes() {
         awaitStandby(true);
-        for (int host : migrated) {
-            await("all nodes in the status of host " + host, () -> missingNodes(host));
+        for (int host = 0; host < OperatorHosts.COUNT; host++) {
+            int asked = host;
+            await(
+                    "the watchdog of host " + host,
+                    () ->
+                            migrated.contains(asked)
+                                    ? missingNodes(asked)
+                                    : MigrationLogs.unfinishedJoin(hosts.machine(asked)));
         }
         leader();
     }

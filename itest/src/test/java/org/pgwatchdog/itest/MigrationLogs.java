@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.pgwatchdog.itest.net.Await;
 import org.pgwatchdog.itest.systemd.SystemdHost;
@@ -98,6 +99,14 @@ final class MigrationLogs {
             }
         }
         return kept;
+    }
+
+    /// The last state change of a built-in watchdog, unless it has joined the cluster. Releases 3.3 and 3.4 log no states.
+    static Optional<String> unfinishedJoin(SystemdHost machine) {
+        return poolLog(machine).reversed().stream()
+                .filter(line -> line.contains("watchdog node state changed"))
+                .findFirst()
+                .filter(line -> !line.matches(".* to \\[(LEADER|MASTER|STANDBY)]"));
     }
 
     /// Checks that no Pgpool-II writes anything for this long, once the cluster has settled.
