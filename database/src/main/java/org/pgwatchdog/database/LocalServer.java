@@ -20,6 +20,7 @@ import org.pgwatchdog.database.rebuild.RebuildMethod;
 import org.pgwatchdog.database.rebuild.RebuildOptions;
 import org.pgwatchdog.database.rebuild.ServerRebuild;
 import org.pgwatchdog.database.timeline.TimelineFiles;
+import org.pgwatchdog.database.timeline.WalContents;
 
 /// One PostgreSQL server of this host, and all that can be done to it without SQL: start, stop, point at a primary, rewind,
 /// copy. Each step blocks, with a limit, and throws an [IOException] that says what went wrong. One step at a time.
@@ -201,6 +202,12 @@ public final class LocalServer {
                 QUESTION_MAX,
                 files.filesRead()::get,
                 () -> StoredWal.read(files, ControlData.of(data).position()));
+    }
+
+    /// What its WAL records show. Only for pgwatchdog's own modules.
+    @SuppressWarnings("exports")
+    public WalContents walContents() {
+        return new WalInspection(new WalFiles(data), name + "-wal");
     }
 
     /// The values that `max_connections` and similar parameters must at least have for it to replay its WAL.

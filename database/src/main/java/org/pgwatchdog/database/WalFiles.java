@@ -153,20 +153,27 @@ record WalFiles(DataDirectory data, AtomicLong filesRead) {
 
     /// The names for this server's size of segments.
     SegmentNames names() throws IOException {
-        AtomicLong size = new AtomicLong();
-        boolean none =
+        return new SegmentNames(anySegment().size());
+    }
+
+    /// A segment that shows this server's sizes of segments and pages.
+    Segment anySegment() throws IOException {
+        return findSegment()
+                .orElseThrow(() -> new IOException(directory() + " has no WAL segment"));
+    }
+
+    Optional<Segment> findSegment() throws IOException {
+        List<Segment> found = new ArrayList<>();
+        boolean _ =
                 Disk.allMatch(
                         directory(),
                         file -> {
                             if (SegmentNames.isSegment(file)) {
-                                segment(file).ifPresent(found -> size.set(found.size()));
+                                segment(file).ifPresent(found::add);
                             }
-                            return size.get() == 0;
+                            return found.isEmpty();
                         });
-        if (none) {
-            throw new IOException(directory() + " has no WAL segment");
-        }
-        return new SegmentNames(size.get());
+        return found.stream().findFirst();
     }
 
     /// Reads the redo point from the checkpoint record at this LSN. The record may continue on the next page or segment.
@@ -197,7 +204,7 @@ record WalFiles(DataDirectory data, AtomicLong filesRead) {
         return record.getLong(REDO_POINT);
     }
 
-    private Path directory() {
+    Path directory() {
         return data.path().resolve("pg_wal");
     }
 

@@ -1,4 +1,4 @@
-/// Access to the files of the timelines that a standby has not reached. Only for the module `replication`.
+/// Access to a server's WAL and to the files of its timelines. Only for the module `replication`.
 @NullMarked
 package org.pgwatchdog.database.timeline;
 

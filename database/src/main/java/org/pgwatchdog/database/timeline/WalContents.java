@@ -1,0 +1,36 @@
+package org.pgwatchdog.database.timeline;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.pgwatchdog.database.WalPosition;
+
+/// What the WAL records in a server's `pg_wal` show. The server may be running. The methods block while they make progress.
+public interface WalContents {
+    /// How far the WAL on the disk goes.
+    ///
+    /// @param end the end of the last complete record, or of the last sign of a damaged one
+    /// @param history the ancestors of that timeline, with their switch points
+    /// @param damaged whether replay has come to an invalid record before that end
+    record Extent(WalPosition end, List<WalPosition> history, boolean damaged) {}
+
+    /// Reads the WAL of a running standby. The time that this takes does not depend on the amount of unreplayed WAL.
+    ///
+    /// @param replayed the end of the last record that the standby has replayed
+    /// @param received the LSN up to which its WAL receiver has flushed WAL; zero if unknown
+    Extent afterReplay(WalPosition replayed, long received) throws IOException;
+
+    /// Reads the WAL of a server that does not answer.
+    ///
+    /// @param estimate the result of a search that has verified no record
+    /// @return empty if there is no valid record, as in a backup that has not fetched its WAL yet
+    Optional<Extent> near(WalPosition estimate) throws IOException;
+
+    /// Whether all records that the server has yet to replay are valid up to this position. Reads all of them.
+    ///
+    /// @param replayed the end of the last replayed record; zero to take it from `pg_control`
+    boolean isIntact(long replayed, WalPosition to) throws IOException;
+
+    /// Whether a transaction was committed or prepared between two ends of records. WAL that cannot be read may contain one.
+    boolean mayHaveCommit(long from, WalPosition to) throws IOException;
+}
